@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ErrorCode, splitBatches } from "../../wire/index.ts";
 import type { ProduceResponse } from "../../wire/index.ts";
-import { fetchResult, produceResult, TestCluster } from "../testing/testCluster.ts";
+import { fetchResult, metadataResult, produceResult, TestCluster } from "../testing/testCluster.ts";
 import type { TestRequest } from "../testing/testCluster.ts";
 
 const RAFT = { "replication.mode": "raft" };
@@ -149,4 +149,28 @@ test("a recreated raft-mode topic inherits nothing from the deleted one", () => 
     () => cluster.alive.every(({ stopped }) => stopped === null) && leaderOf(cluster) !== null,
   );
   expect(batchesAt(cluster, cluster.consume(leaderOf(cluster)!, "orders", 0))).toBe(1);
+});
+
+test("Metadata omits a live voter from the ISR while it lacks records", () => {
+  const cluster = withTopic(1, { brokerSessionTimeoutUs: 60_000_000 });
+  const leader = leaderOf(cluster)!;
+  const slow = cluster.alive.find(({ id }) => id !== leader && id !== cluster.controller.id)!.id;
+  const isr = () => {
+    const topics = null;
+    const request = cluster.request(leader, {
+      api: "metadata",
+      topics,
+      allowAutoTopicCreation: false,
+    });
+    cluster.runUntil(() => request.response !== null);
+    return metadataResult(request).topics[0]!.partitions[0]!.isr;
+  };
+  cluster.cut(slow);
+  produced(cluster, cluster.produce(leader, "orders", 0, "a", -1));
+  cluster.run(2_500_000);
+  expect(isr()).toHaveLength(2);
+  expect(isr()).not.toContain(slow);
+  cluster.heal();
+  cluster.run(2_500_000);
+  expect(isr()).toHaveLength(3);
 });

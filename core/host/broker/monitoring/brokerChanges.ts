@@ -113,7 +113,8 @@ export class BrokerChanges {
       return this.#listener({ event: "reassignmentEnded", partition, replicas: now.replicas });
     // A Raft group's ISR lists its voters, which a reassignment changes on purpose.
     if (now.group > 0 && isReassigning(now)) return;
-    const [from, to] = [old.isr, now.isr];
+    const from = old.isr.filter((node) => !old.lagging?.includes(node));
+    const to = now.isr.filter((node) => !now.lagging?.includes(node));
     if (to.length === from.length) return;
     const event = to.length < from.length ? "isrShrunk" : "isrExpanded";
     this.#listener({ event, partition, from, to });

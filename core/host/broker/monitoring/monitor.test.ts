@@ -156,3 +156,21 @@ test("the learners and the leaving voters of a Raft group raise no alarm", () =>
   move(spare);
   expect(["partitions_offline", "partitions_under_replicated"].map(metric)).toEqual([0, 0]);
 });
+
+test("logs when a Raft group's voter falls behind, and when it has caught up", () => {
+  const { cluster, broker, log } = monitored(3, controller);
+  cluster.createTopic("events", 3, 3, 2, { "replication.mode": "raft" });
+  cluster.run(SECOND_US);
+  const { partition } = [...broker.metadata.partitions.values()].find(
+    ({ topic, leader }) => topic === "events" && leader === broker.id,
+  )!;
+  const changes = () =>
+    log().match(new RegExp(`ISR.*events-${partition}|events-${partition}.*ISR`, "g"));
+  cluster.cut(follower(cluster).id);
+  cluster.produce(broker.id, "events", partition, "a", -1);
+  cluster.run(4 * SECOND_US);
+  expect(changes()).toHaveLength(1);
+  cluster.heal();
+  cluster.run(4 * SECOND_US);
+  expect(changes()).toHaveLength(2);
+});
