@@ -4,6 +4,7 @@ import { encodePeerMessage, decodePeerMessage } from "../network/peerCodec.ts";
 import type { PeerMessage } from "../io.ts";
 import { headerOf } from "../replicas/replicaLog.ts";
 import { advanceCheckpoint, joinFlushed } from "../segments/joinedBatches.ts";
+import { responseTo } from "../testing/clusterRequests.ts";
 import { testProducer } from "../testing/transactionalTopic.ts";
 import { LaggingMember, PIECE_BYTES, pieceIn } from "./testing/laggingMember.ts";
 
@@ -78,6 +79,45 @@ describe.each(["kept", "expired", "compacted"] as const)("with %s records", (pol
     cluster.expectCaughtUp();
   });
 
+  test("a restarted member keeps the pieces that it has synced", () => {
+    const cluster = new LaggingMember(policy);
+    cluster.fallBehind();
+    cluster.startCopy();
+    cluster.runUntil(
+      () => cluster.incoming!.logEndOffset > cluster.logOf(cluster.member).logEndOffset,
+    );
+    losePieces(cluster, true);
+    cluster.runMs(300);
+    const { logEndOffset } = cluster.incoming!;
+    for (const keepsUnsynced of [false, true]) {
+      cluster.kill(cluster.member, keepsUnsynced ? Infinity : 0, keepsUnsynced);
+      cluster.restart(cluster.member);
+      expect(cluster.incoming?.logEndOffset).toBe(logEndOffset);
+    }
+    const sent = watch(cluster);
+    losePieces(cluster, false);
+    cluster.expectCaughtUp();
+    const { baseOffset } = headerOf(piecesIn(sent)[0]!.records);
+    // The member cannot tell whether the leader has removed tombstones in the meantime.
+    if (policy !== "compacted") expect(baseOffset).toBe(logEndOffset);
+  });
+
+  test("DescribeLogDirs counts the pieces of a copy", () => {
+    const cluster = new LaggingMember(policy);
+    cluster.fallBehind();
+    cluster.startCopy();
+    losePieces(cluster, true);
+    cluster.runMs(1_000);
+    const { member } = cluster;
+    const storedBytes = [cluster.logOf(member), cluster.incoming!]
+      .flatMap(({ flushed }) => flushed.files)
+      .reduce((sum, { sizeBytes, headerBytes }) => sum + sizeBytes - headerBytes, 0);
+    const request = { api: "describeLogDirs", partitions: null } as const;
+    expect(responseTo(cluster, request, member).results[0]!.partitions).toMatchObject([
+      { topic: "orders", sizeBytes: storedBytes },
+    ]);
+  });
+
   test("a copy waits for a full disk", () => {
     const cluster = new LaggingMember(policy);
     cluster.fallBehind();
@@ -126,30 +166,38 @@ test("a copy starts over if retention overtakes it", () => {
   cluster.expectCaughtUp();
 });
 
-test("a copy keeps the transactions that are aborted in it, or open across it", () => {
-  const cluster = new LaggingMember("kept", {
-    joinBatches(log, before) {
-      joinFlushed(log, before);
-      advanceCheckpoint(log, 100);
-    },
-  });
-  const [before, during, open] = [testProducer(1), testProducer(2), testProducer(3)];
-  cluster.add(before, "a=aborted");
-  cluster.runMs(500);
-  cluster.fill(8);
-  cluster.kill(cluster.member);
-  cluster.add(during, "b=aborted");
-  cluster.fill(8);
-  for (const producer of [before, during]) cluster.end(producer, false);
-  cluster.add(open, "c=aborted");
-  cluster.fallBehind();
-  cluster.diskUs.set(cluster.member, 30_000);
-  cluster.startCopy();
-  cluster.runUntil(() => cluster.incoming === null);
-  expect(cluster.logOf(cluster.member).lastStableOffset).toBe(cluster.logOf().lastStableOffset);
-  cluster.end(open, false);
-  cluster.expectCaughtUp();
-});
+test.each([false, true])(
+  "a copy keeps the transactions that are aborted in it, or open across it (restart: %s)",
+  (restarts) => {
+    const cluster = new LaggingMember("kept", {
+      joinBatches(log, before) {
+        joinFlushed(log, before);
+        advanceCheckpoint(log, 100);
+      },
+    });
+    const [before, during, open] = [testProducer(1), testProducer(2), testProducer(3)];
+    cluster.add(before, "a=aborted");
+    cluster.runMs(500);
+    cluster.fill(8);
+    cluster.kill(cluster.member);
+    cluster.add(during, "b=aborted");
+    cluster.fill(8);
+    for (const producer of [before, during]) cluster.end(producer, false);
+    cluster.add(open, "c=aborted");
+    cluster.fallBehind();
+    cluster.diskUs.set(cluster.member, 30_000);
+    cluster.startCopy();
+    if (restarts) {
+      cluster.runUntil(() => cluster.incoming!.flushed.files.length > 3);
+      cluster.restart(cluster.member);
+      expect(cluster.incoming).not.toBeNull();
+    }
+    cluster.runUntil(() => cluster.incoming === null);
+    expect(cluster.logOf(cluster.member).lastStableOffset).toBe(cluster.logOf().lastStableOffset);
+    cluster.end(open, false);
+    cluster.expectCaughtUp();
+  },
+);
 
 test("a stalled disk gets only two pieces, however many partitions it lacks", () => {
   const cluster = new LaggingMember("kept");

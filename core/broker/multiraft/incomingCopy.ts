@@ -12,8 +12,9 @@ export type CopyFlusher = Pick<SegmentFlusher, "flushNow" | "discardIncoming" | 
  *
  * They are ahead of the applied index, so they go to a separate log (`ReplicaLog.incoming`), and the member
  * can still vote, lead, apply entries and take snapshots. That log either continues the member's segments, or
- * replaces them with a new series of files. Recovery removes its files unless the group's snapshot refers to
- * them, so saving the leader's snapshot commits the whole copy atomically.
+ * replaces them with a new series of files. Its files become part of the log only once the group's snapshot
+ * refers to them, so saving the leader's snapshot commits the whole copy atomically. Until then, a restart
+ * recovers them as a copy (`recoverCopies`).
  */
 export class IncomingCopy {
   readonly #log: ReplicaLog;
@@ -78,6 +79,14 @@ export class IncomingCopy {
   /** Called before the log changes, because the copy would no longer fit it. */
   discard(): void {
     this.#flusher.discardIncoming(this.#log);
+  }
+
+  /** Restores the log from the member's own snapshot at startup, which must not discard a recovered copy. */
+  keepDuring(restore: () => void): void {
+    const { incoming } = this.#log;
+    this.#log.incoming = null;
+    restore();
+    this.#log.incoming = incoming;
   }
 
   /** Makes the copy part of the log if this durable snapshot refers to it, and otherwise discards it. */

@@ -234,7 +234,7 @@ export class RaftPartitions {
     const memberSnapshots = new MemberSnapshots(log, reader, this.copies);
     storage.whole = (snapshot, to) => memberSnapshots.forMember(snapshot, to);
     const snapshot = storage.snapshot();
-    if (snapshot.metadata.index > 0) state.restore(snapshot);
+    if (snapshot.metadata.index > 0) copy.keepDuring(() => state.restore(snapshot));
     else
       assert(log.logEndOffset === FIRST_OFFSET, `${key}: a group without a snapshot must be empty`);
     const events = key === config.followedGroup ? out.forGroup(group) : null;
@@ -353,6 +353,8 @@ export class RaftPartitions {
       const nextOffset = group.state.copy?.flush() ?? null;
       if (nextOffset === null) continue;
       this.#receiving.delete(group);
+      // A restart looks for such a copy where the snapshot ends.
+      if (group.state.log.incoming?.flushed.continuesLog === true) group.snapshots.take();
       this.#parts.out.respond(origin, { api: "copyRecords", group: group.group, nextOffset });
     }
   }

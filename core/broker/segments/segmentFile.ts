@@ -109,6 +109,11 @@ export function groupOfFileName(file: string): number {
   return Number(FILE_NAME.exec(file)?.[2] ?? 0);
 }
 
+/** The first offset of a segment file. */
+export function baseOffsetOfFileName(file: string): number {
+  return Number(FILE_NAME.exec(file)?.[4] ?? 0);
+}
+
 /** See `ReplicaLog.series`. */
 export function seriesOfFileName(file: string): number {
   return Number(FILE_NAME.exec(file)?.[3] ?? 0);

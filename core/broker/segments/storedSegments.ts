@@ -91,28 +91,30 @@ export function* readStoredSegments(
   const names = groupBy([...image.keys()].sort(), prefixOfFileName);
   const stored = new Map<string, StoredSegments>();
   for (const [prefix, files] of names) {
-    if (prefix !== null) stored.set(prefix, yield* readLog(image, prefix, files, options));
+    if (prefix === null) continue;
+    const group = groupOfFileName(required(files[0], "a log must have a file"));
+    const cutTo =
+      group === 0 ? options.cuts.get(prefix) : options.segmentEnds.get(group)?.segmentsEnd;
+    stored.set(prefix, yield* readSegments(image, files, options, { from: offset(0), cutTo }));
   }
   return stored;
 }
 
-function* readLog(
+/** Reads the sorted files of one log. They must start at offset `from`, unless one is marked as the first. */
+export function* readSegments(
   image: DiskImage,
-  prefix: string,
   names: readonly string[],
-  options: ReadOptions,
+  options: Pick<ReadOptions, "owner" | "indexes">,
+  { from, cutTo = Infinity }: { readonly from: Offset; readonly cutTo?: number | undefined },
 ): Steps<StoredSegments> {
-  const found = noSegments(names, groupOfFileName(required(names[0], "a log must have a file")));
+  const found = noSegments(names, groupOfFileName(names[0] ?? ""));
   const { group } = found;
-  const cutTo =
-    (group === 0 ? options.cuts.get(prefix) : options.segmentEnds.get(group)?.segmentsEnd) ??
-    Number.POSITIVE_INFINITY;
   // Files before the one marked as first were about to be removed.
   for (const file of names.slice(Math.max(0, names.findLastIndex(isFirstFile)))) {
     const source = options.indexes?.open(image, file) ?? wholeSegment(listedFile(image, file));
-    const problem = yield* readFile(file, source, options.owner, cutTo, found);
+    const problem = yield* readFile(file, source, options.owner, { from, cutTo }, found);
     if (problem !== null) return { ...found, problem: `${file}: ${problem}` };
-    // The remaining files are removed, and an interrupted copy may have left many.
+    // The remaining files are not part of the log, and an interrupted copy may have left many.
     if (group > 0 && offsetAfter(found.batches.at(-1)) >= cutTo) break;
   }
   return found;
@@ -123,7 +125,7 @@ function* readFile(
   file: string,
   source: SegmentSource,
   owner: SegmentOwner,
-  cutTo: number,
+  { from, cutTo }: { readonly from: Offset; readonly cutTo: number },
   found: SegmentsFound,
 ): Steps<string | null> {
   const header = readPartitionSegmentHeader(source.head);
@@ -133,7 +135,8 @@ function* readFile(
   const before = found.batches.at(-1);
   // An earlier compacted segment already covers these offsets.
   if (baseOffset < offsetAfter(before) && !isFirstFile(file)) return null;
-  const expected = before === undefined && isFirstFile(file) ? baseOffset : offsetAfter(before);
+  const start = isFirstFile(file) ? baseOffset : from;
+  const expected = before === undefined ? start : offsetAfter(before);
   const mistake = misplaced(header, log, owner);
   if (mistake !== null) return mistake;
   const { group, series } = found;

@@ -25,6 +25,7 @@ import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import { prefixOfFileName } from "../segments/segmentFile.ts";
 import type { SegmentsEnd } from "../segments/storedSegments.ts";
 import { decodePartitionSnapshot } from "./partitionSnapshot.ts";
+import { recoverCopies } from "./recoveredCopies.ts";
 import { RecoveredGroup } from "./recoveredGroup.ts";
 import { RecoveredReplicas } from "./recoveredReplicas.ts";
 import { METADATA_GROUP } from "./walStorage.ts";
@@ -100,7 +101,9 @@ export function* recover(config: BrokerConfig, image: DiskImage): Steps<Recovery
   const foreign = foreignDisk(config, storage);
   if (foreign !== null) return { ok: false, reason: foreign, damage: null };
   const event = wal.outcome === "recovered" ? recoveredEvent(storage, wal.report, snapshots) : null;
-  const { logs, leftovers } = found;
+  const { logs } = found;
+  const options = { owner, indexes: config.segmentIndexes };
+  const leftovers = yield* recoverCopies(image, options, groups, logs, found.leftovers);
   const recovered = { generation, groups, logs, leftovers, walStart, snapshots };
   return { ok: true, recovered, event };
 }

@@ -3,13 +3,14 @@ import { byTopic } from "../../../wire/byTopic.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type { RequestOf, ResponseOf } from "../../../wire/index.ts";
 import type { PartitionsContext } from "../../context.ts";
+import type { ReplicaLog } from "../../replicas/replicaLog.ts";
 import { localLogFor } from "./localLog.ts";
 
 /** Stands in for the path of a simulated disk. */
 const DEFAULT_LOG_DIR = "/data";
 const UNKNOWN_SPACE = { totalBytes: -1, usableBytes: -1 };
 
-/** Describes the broker's only log directory. A replica's size is that of its record batches. */
+/** Describes the broker's only log directory. A replica's size is that of its record batches, including a copy in progress. */
 export function describeLogDirsResponse(
   { config: { host }, partitions: { logs } }: PartitionsContext,
   { api, partitions: requested }: RequestOf<"describeLogDirs">,
@@ -22,8 +23,12 @@ export function describeLogDirsResponse(
   const partitions = [...keys].flatMap((key) => {
     const log = logs.get(key);
     if (log === undefined) return [];
-    const { topic, partition, firstOffset, logEndOffset } = log;
-    return { topic, partition, sizeBytes: log.bytesBetween(firstOffset, logEndOffset) };
+    const { topic, partition, incoming } = log;
+    return {
+      topic,
+      partition,
+      sizeBytes: sizeOf(log) + (incoming === null ? 0 : sizeOf(incoming)),
+    };
   });
   const errorCode = ErrorCode.NONE;
   const logDir = host?.logDir ?? DEFAULT_LOG_DIR;
@@ -33,6 +38,10 @@ export function describeLogDirsResponse(
     errorCode,
     results: [{ errorCode, logDir, partitions: byTopic(partitions), ...space }],
   };
+}
+
+function sizeOf(log: ReplicaLog): number {
+  return log.bytesBetween(log.firstOffset, log.logEndOffset);
 }
 
 /** Nothing can move, but a reassignment plan may name the directory that a replica is in anyway. */

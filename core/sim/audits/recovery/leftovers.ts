@@ -1,5 +1,5 @@
 /** Finds the files that a broker keeps without need, and the work that it leaves undone. */
-import type { Broker, BrokerConfig } from "../../../broker/index.ts";
+import type { Broker, BrokerConfig, ReplicaLog } from "../../../broker/index.ts";
 import { UNFINISHED } from "../../../broker/segments/segmentFile.ts";
 import { segmentOfFileName, snapshotOfFileName } from "../../../wal/index.ts";
 import type { Recovered } from "../../../broker/storage/recover.ts";
@@ -76,10 +76,7 @@ function isObsolete(
   incarnation: number,
 ): boolean {
   if (isWal(name)) return segmentOfFileName(name)! < wal!.segments[0]!.segment;
-  if (isSegment(name))
-    return ![...replicas.values()].some(({ flushed }) =>
-      flushed.files.some(({ file }) => file === name),
-    );
+  if (isSegment(name)) return !segmentsOf(replicas.values()).includes(name);
   const group = snapshotOfFileName(name)?.group;
   if (group === undefined) return isTemporary(name);
   // Each crash may leave an older snapshot, which the group's next one removes.
@@ -98,8 +95,10 @@ export function wrongLeftover(
   { segmentIndexes }: BrokerConfig,
 ): string | null {
   const listed = new Set([...leftovers, ...snapshots.leftovers, ...walStart.leftovers]);
-  const parts = [...logs.values()].flatMap(({ flushed }) => flushed.files);
-  const used = new Set([...parts, ...walStart.segments].map(({ file }) => file));
+  const used = new Set([
+    ...segmentsOf(logs.values()),
+    ...walStart.segments.map(({ file }) => file),
+  ]);
   const orphans = segmentIndexes?.leftovers(files.keys()) ?? [];
   for (const name of files.keys()) {
     if (used.has(name)) {
@@ -111,6 +110,13 @@ export function wrongLeftover(
     }
   }
   return null;
+}
+
+/** The segment files of these logs and of their copies in progress. */
+function segmentsOf(logs: Iterable<ReplicaLog>): string[] {
+  return [...logs]
+    .flatMap(({ flushed, incoming }) => [...flushed.files, ...(incoming?.flushed.files ?? [])])
+    .map(({ file }) => file);
 }
 
 function isTemporary(name: string): boolean {

@@ -14,6 +14,8 @@ interface Count {
   fromIndex: number | null;
   /** The end of a partition's segments at its last snapshot. */
   flushedEnd: number;
+  /** The last copy that has excused a snapshot. */
+  copy?: ReplicaLog;
   /** The partition's members in its last snapshot. */
   members?: string;
 }
@@ -59,6 +61,11 @@ export class SnapshotCounts {
     const count = this.#countOf(group);
     if (!isDiskFull) count.taken++;
     if (log !== undefined && this.#freesSpace(log, count)) count.excused++;
+    // A restart finds a copy that continues the log at the end of the member's snapshot.
+    if (log?.incoming?.flushed.continuesLog === true && log.incoming !== count.copy) {
+      count.excused++;
+      count.copy = log.incoming;
+    }
     // A lagging member gets no snapshot that predates a step of a reassignment.
     if (log !== undefined && metadata.partitions.get(log.key)?.founders !== undefined) {
       if (count.members !== describeConfState(members)) count.excused++;
