@@ -37,6 +37,7 @@ import { TRANSACTIONS_TOPIC } from "./replicas/internalTopic.ts";
 import { IsrKeeper } from "./replicas/isr.ts";
 import type { Partitions } from "./replicas/partitions.ts";
 import { ReplicaFetcher } from "./replicas/replicaFetcher.ts";
+import { Throttle } from "./replicas/throttle.ts";
 import { SegmentFlusher } from "./segments/segmentFlusher.ts";
 import { SegmentReader } from "./segments/segmentReader.ts";
 import type { RaftStore } from "./storage/raftStore.ts";
@@ -82,6 +83,7 @@ export class Serving {
   readonly #cleaning: LogCleaning | null;
   readonly #isr: IsrKeeper;
   readonly #fetcher: ReplicaFetcher;
+  readonly #throttle: Throttle;
   /** Null on a standalone node. */
   readonly #members: Members | null;
   readonly #admin: Admin;
@@ -110,6 +112,7 @@ export class Serving {
       nextOperationId: disk.nextId,
       release: () => store.release(),
     });
+    this.#throttle = new Throttle({ config, clock, metadata: () => state.metadata });
     this.raftPartitions = new RaftPartitions({
       config,
       clock,
@@ -118,6 +121,7 @@ export class Serving {
       store,
       reader: this.#reader,
       flusher: this.#flusher,
+      throttle: this.#throttle,
       generation,
       metadata: () => state.metadata,
       isRegistered: () =>
@@ -152,7 +156,7 @@ export class Serving {
     this.#backPressure = createBackPressure(context, this.#connections);
     this.produce = new Produce(context);
     this.#isr = new IsrKeeper(context);
-    this.fetch = new Fetch(context, this.#isr, this.#reader);
+    this.fetch = new Fetch(context, this.#isr, this.#reader, this.#throttle);
     this.listOffsets = new ListOffsets(context, this.#reader);
     this.#fetcher = new ReplicaFetcher(context);
     this.initProducerId = new InitProducerId(context);
@@ -237,6 +241,7 @@ export class Serving {
     this.#cleaning?.tick();
     this.#backPressure?.tick(this.#flusher.dueBytes);
     this.#flusher.tick();
+    if (this.#throttle.tick()) this.#context.partitions.mayCompleteRequests = true;
     this.raftPartitions.tick();
     this.#isr.tick();
     this.groups.tick();

@@ -43,10 +43,10 @@ export const OTHER_OPTIONS: readonly OtherOption[] = [
   storedOnly("file.delete.delay.ms", "long", "60000"),
   storedOnly("flush.messages", "long", LONG_MAX_DIGITS, { min: 1 }),
   storedOnly("flush.ms", "long", LONG_MAX_DIGITS),
-  storedOnly("follower.replication.throttled.replicas", "list", ""),
+  enforced("follower.replication.throttled.replicas", "list", ""),
   storedOnly("index.interval.bytes", "int", "4096"),
   enforced("internal.segment.bytes", "int", "1073741824", { min: 14, status: "internal" }),
-  storedOnly("leader.replication.throttled.replicas", "list", ""),
+  enforced("leader.replication.throttled.replicas", "list", ""),
   // As in Kafka, local retention applies only with remote storage.
   storedOnly("local.retention.bytes", "long", "-2", { min: -2 }),
   storedOnly("local.retention.ms", "long", "-2", { min: -2 }),

@@ -13,9 +13,12 @@ import type {
 } from "../../wire/index.ts";
 import { clientOf, connectionOf } from "../outbox.ts";
 import type { Origin } from "../outbox.ts";
+import { isReturning } from "../replicas/highWatermark.ts";
 import type { IsrKeeper } from "../replicas/isr.ts";
 import type { LedPartition } from "../replicas/ledPartition.ts";
-import type { EpochEnd, LogRead, ReplicaLog } from "../replicas/replicaLog.ts";
+import { sizeOfRead } from "../replicas/replicaLog.ts";
+import type { EpochEnd, ReplicaLog } from "../replicas/replicaLog.ts";
+import type { Throttle } from "../replicas/throttle.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
 import { endpointsOf } from "./cluster/endpoints.ts";
 import { FetchSessions } from "./fetchSessions.ts";
@@ -67,6 +70,8 @@ type FetchState =
       readonly end: Offset;
       /** Null on a follower, and in "raft" mode, where followers do not fetch. */
       readonly led: LedPartition | null;
+      /** Absent unless the follower is out of sync. */
+      readonly allowedBytes?: number;
     };
 
 /** A pending fetch with its cached states, which most broker steps leave unchanged. */
@@ -96,13 +101,15 @@ export class Fetch {
   readonly #context: ServingContext;
   readonly #isr: IsrKeeper;
   readonly #reader: SegmentReader;
+  readonly #throttle: Throttle;
   #pending: WaitingFetch[] = [];
 
-  constructor(context: ServingContext, isr: IsrKeeper, reader: SegmentReader) {
+  constructor(context: ServingContext, isr: IsrKeeper, reader: SegmentReader, throttle: Throttle) {
     this.sessions = new FetchSessions(context.clock);
     this.#context = context;
     this.#isr = isr;
     this.#reader = reader;
+    this.#throttle = throttle;
   }
 
   get pending(): readonly PendingFetch[] {
@@ -232,7 +239,17 @@ export class Fetch {
     if (!isEpochEndKnown || isInside || isOutside || led.missesTombstones(replicaId, fetchOffset)) {
       return rejected(ErrorCode.OFFSET_OUT_OF_RANGE, firstOffset);
     }
-    return { kind: "readable", log, end: this.#readableEnd(log, replicaId), led };
+    const end = this.#readableEnd(log, replicaId);
+    if (fetchOffset >= end || this.#holdsHighWatermark(led, replicaId))
+      return { kind: "readable", log, end, led };
+    const allowedBytes = this.#throttle.allowance(log, replicaId, fetchOffset);
+    return { kind: "readable", log, end: allowedBytes > 0 ? end : fetchOffset, led, allowedBytes };
+  }
+
+  /** A throttle on such a follower would delay the producers. */
+  #holdsHighWatermark(led: LedPartition, replica: NodeId): boolean {
+    const progress = required(led.followers.get(replica), "a follower must have a progress");
+    return led.isInMaximalIsr(replica) || isReturning(this.#context, replica, progress);
   }
 
   /**
@@ -354,6 +371,7 @@ export class Fetch {
     if (!isDue && tickets === null && !hasEnough(request, states)) return false;
     const records = this.#readAll(pending);
     if (records === null) return false;
+    if (request.replicaId !== -1) this.#payFor(request.replicaId, states, records);
     const partitions = request.partitions.map((requested, at) =>
       this.#response(pending, requested, itemAt(states, at), itemAt(records, at)),
     );
@@ -367,6 +385,14 @@ export class Fetch {
     return true;
   }
 
+  #payFor(follower: NodeId, states: readonly FetchState[], records: readonly Fetched[]): void {
+    for (const [at, state] of states.entries()) {
+      if (state.kind !== "readable" || state.allowedBytes === undefined) continue;
+      const { length } = itemAt(records, at).bytes;
+      if (length > 0) this.#throttle.spend(state.log, follower, length);
+    }
+  }
+
   /** Returns the records of each partition, or null if some must be read from disk first. */
   #readAll(pending: WaitingFetch): readonly Fetched[] | null {
     const { request, states } = pending;
@@ -375,8 +401,10 @@ export class Fetch {
     let isFirst = true;
     const all = request.partitions.map(({ fetchOffset, maxBytes: requestedBytes }, at) => {
       const state = itemAt(states, at);
-      const maxBytes = Math.max(0, Math.min(requestedBytes, bytesLeft));
-      if (state.kind !== "readable" || (maxBytes === 0 && !isFirst)) return NO_RECORDS;
+      if (state.kind !== "readable" || state.allowedBytes === 0) return NO_RECORDS;
+      const limitBytes = Math.min(requestedBytes, bytesLeft, state.allowedBytes ?? Infinity);
+      const maxBytes = Math.max(0, limitBytes);
+      if (maxBytes === 0 && !isFirst) return NO_RECORDS;
       const read = this.#read(pending, at, state, maxBytes, mayWait);
       const isOnDisk = typeof read === "number";
       const sizeBytes = isOnDisk ? read : read.bytes.length;
@@ -529,7 +557,7 @@ function hasEnough(request: FetchRequest, states: readonly FetchState[]): boolea
     if (available === 0) continue;
     // The first batch counts in full, whatever the partition's limit.
     const firstBytes =
-      bytes === 0 && available > maxBytes ? sizeOf(log.read(fetchOffset, end, 0)) : 0;
+      bytes === 0 && available > maxBytes ? sizeOfRead(log.read(fetchOffset, end, 0)) : 0;
     bytes += Math.min(available, Math.max(maxBytes, firstBytes));
   }
   const { minBytes, maxBytes } = request;
@@ -540,10 +568,6 @@ function abortedTransactionsOf({
   aborted = [],
 }: Fetched): NonNullable<FetchPartitionResponse["abortedTransactions"]> {
   return aborted.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
-}
-
-function sizeOf(read: LogRead): number {
-  return read.kind === "bytes" ? read.bytes.length : read.sizeBytes;
 }
 
 function rejected(errorCode: ErrorCode, logStartOffset = UNKNOWN_OFFSET): FetchState {

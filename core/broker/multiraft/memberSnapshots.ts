@@ -1,3 +1,4 @@
+import { sizeOfParts } from "../../base/bytes.ts";
 import { offset } from "../../base/ids.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import type { Message, Snapshot } from "../../raft/index.ts";
@@ -9,6 +10,8 @@ import { completeCopy } from "./incomingCopy.ts";
 import { logUpdate, snapshotOfLog } from "./logSnapshot.ts";
 import type { OutgoingCopies } from "./outgoingCopies.ts";
 import { SegmentsCopy } from "./segmentsCopy.ts";
+
+const LATER = "snapshotTemporarilyUnavailable";
 
 /**
  * Converts the snapshots that members of a partition's Raft group send each other. A stored snapshot refers
@@ -40,19 +43,20 @@ export class MemberSnapshots {
 
   /**
    * Converts a local snapshot for another member by adding the flushed batches that the member lacks, or by
-   * copying them first if they are many. Meanwhile the snapshot is unavailable, and Raft retries later.
+   * copying them first if they are many. Meanwhile, and while the throttle holds it back, the snapshot is
+   * unavailable, and Raft retries later.
    */
   forMember({ metadata, data }: Snapshot, to: NodeId): Snapshot | "snapshotTemporarilyUnavailable" {
     const { segmentsEnd, producers, batches } = decodePartitionSnapshot(data);
     const knownEnd = this.#memberEnds.get(to) ?? FIRST_OFFSET;
     // A member that may have missed a tombstone gets the whole log.
     const memberEnd = knownEnd < this.#log.tombstoneRemoval.endOffset ? FIRST_OFFSET : knownEnd;
-    if (memberEnd >= segmentsEnd) return { metadata, data };
+    if (memberEnd >= segmentsEnd) return this.#admits(to, [batches]) ? { metadata, data } : LATER;
     const from = offset(Math.max(memberEnd, this.#log.firstOffset));
     if (this.#outgoing?.needsPieces(this.#log.bytesBetween(from, segmentsEnd)) === true) {
       this.#copies.delete(to);
       const isCopied = this.#outgoing.copyUpTo(this.#log, to, segmentsEnd);
-      return isCopied ? { metadata, data } : "snapshotTemporarilyUnavailable";
+      return isCopied && this.#admits(to, [batches]) ? { metadata, data } : LATER;
     }
     let copy = this.#copies.get(to);
     // After a restart, a member's log may be shorter than before.
@@ -61,11 +65,15 @@ export class MemberSnapshots {
       this.#copies.set(to, copy);
     }
     const flushed = copy.upTo(segmentsEnd);
-    if (flushed === null) return "snapshotTemporarilyUnavailable";
+    if (flushed === null || !this.#admits(to, [...flushed, batches])) return LATER;
     this.#copies.delete(to);
     // If the records that the member needs next were deleted, the snapshot replaces its log.
     const reliesOn = copy.from > memberEnd ? FIRST_OFFSET : copy.from;
     return { metadata, data: encodePartitionSnapshot(reliesOn, producers, [...flushed, batches]) };
+  }
+
+  #admits(to: NodeId, records: readonly Uint8Array[]): boolean {
+    return this.#outgoing?.admitsSnapshot(this.#log, to, sizeOfParts(records)) ?? true;
   }
 
   get isCopying(): boolean {

@@ -1,9 +1,11 @@
 import { NO_BYTES } from "../../base/bytes.ts";
 import type { NodeId, Offset, Term } from "../../base/ids.ts";
+import type { Message } from "../../raft/index.ts";
 import type { CopyRecordsResponse } from "../../wire/index.ts";
 import { nodeOfMember } from "../consensus/memberId.ts";
 import type { BrokerContext } from "../context.ts";
 import type { ReplicaLog, TombstoneRemoval } from "../replicas/replicaLog.ts";
+import type { Throttle } from "../replicas/throttle.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
 import { replicationTimeoutUs, roundTripTimeoutUs } from "../timeouts.ts";
 import { INLINE_BYTES_MAX } from "./segmentsCopy.ts";
@@ -13,6 +15,7 @@ const PIECES_MAX = 2;
 
 interface Parts extends Pick<BrokerContext, "config" | "clock" | "out"> {
   readonly reader: Pick<SegmentReader, "request">;
+  readonly throttle: Throttle;
 }
 
 interface Copy {
@@ -34,18 +37,26 @@ interface Copy {
  * Sends lagging members the flushed records that a snapshot relies on, in pieces of `fetchMaxBytes`. A member
  * responds with the offset that it needs next once a piece is on its disk (`IncomingCopy`). The first request
  * and all retries carry no records, so a new leader resumes a copy, and a slow member never gets a backlog.
+ *
+ * The throttle applies only to learners, because a commit may need any voter.
  */
 export class OutgoingCopies {
   readonly #parts: Parts;
   readonly #leadingTermOf: (log: ReplicaLog) => Term | null;
+  readonly #learnersOf: (log: ReplicaLog) => readonly NodeId[];
   /** By group and node. The copy that has waited longest is first. */
   readonly #copies = new Map<string, Copy>();
   readonly #removalIds = new WeakMap<TombstoneRemoval, number>();
   #lastRemovalId = 0;
   #logs = new Set<ReplicaLog>();
 
-  constructor(parts: Parts, leadingTermOf: (log: ReplicaLog) => Term | null) {
+  constructor(
+    parts: Parts,
+    leadingTermOf: (log: ReplicaLog) => Term | null,
+    learnersOf: (log: ReplicaLog) => readonly NodeId[],
+  ) {
     this.#parts = parts;
+    this.#learnersOf = learnersOf;
     this.#leadingTermOf = leadingTermOf;
   }
 
@@ -57,6 +68,28 @@ export class OutgoingCopies {
   /** Whether a member is copying this log, or has just done so and may still need the entries that follow. */
   has(log: ReplicaLog): boolean {
     return this.#logs.has(log);
+  }
+
+  /** Pays for the records in a snapshot. Returns false if the throttle holds them back. */
+  admitsSnapshot(log: ReplicaLog, member: NodeId, sizeBytes: number): boolean {
+    const to = nodeOfMember(member);
+    return !this.#isLearner(log, to) || this.#parts.throttle.admits(log, to, sizeBytes);
+  }
+
+  /**
+   * Pays for the committed records in a message, so that a learner that keeps up is never throttled. Returns
+   * false if the message must be dropped, after which Raft sends its entries again.
+   */
+  admitsEntries(log: ReplicaLog, { to: member, entries, commit }: Message): boolean {
+    const to = nodeOfMember(member);
+    if (entries.length === 0 || !this.#isLearner(log, to)) return true;
+    const records = entries.filter(({ type, index }) => type === "EntryNormal" && index <= commit);
+    const sizeBytes = records.reduce((sum, { data }) => sum + data.length, 0);
+    return this.#parts.throttle.admits(log, to, sizeBytes);
+  }
+
+  #isLearner(log: ReplicaLog, node: NodeId): boolean {
+    return this.#learnersOf(log).some((member) => nodeOfMember(member) === node);
   }
 
   /** Starts or continues a copy. Returns true once the member has all records before `endOffset`. */
@@ -129,16 +162,20 @@ export class OutgoingCopies {
   }
 
   #read(copy: Copy, from: Offset): void {
-    const { config, reader } = this.#parts;
-    const { log, endOffset } = copy;
+    const { config, reader, throttle } = this.#parts;
+    const { log, to, endOffset } = copy;
     if (from >= endOffset) return;
-    const ticket = reader.request(log, from, endOffset, config.fetchMaxBytes);
+    const allowedBytes = this.#isLearner(log, to) ? throttle.allowance(log, to, from) : Infinity;
+    if (allowedBytes === 0) return;
+    const maxBytes = Math.min(config.fetchMaxBytes, allowedBytes);
+    const ticket = reader.request(log, from, endOffset, maxBytes);
     copy.state = { kind: "reading", ticket, removal: log.tombstoneRemoval };
   }
 
   #send(copy: Copy, records: Uint8Array): void {
-    const { out, clock } = this.#parts;
+    const { out, clock, throttle } = this.#parts;
     const { log, to, term, endOffset, state } = copy;
+    if (records.length > 0 && this.#isLearner(log, to)) throttle.spend(log, to, records.length);
     const { group, firstOffset, tombstoneRemoval } = log;
     const removalId = this.#removalIds.get(tombstoneRemoval) ?? ++this.#lastRemovalId;
     this.#removalIds.set(tombstoneRemoval, removalId);

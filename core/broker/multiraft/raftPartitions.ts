@@ -24,6 +24,7 @@ import type { PeerMessage } from "../io.ts";
 import type { Outbox, PeerOrigin } from "../outbox.ts";
 import { FIRST_OFFSET } from "../replicas/replicaLog.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
+import type { Throttle } from "../replicas/throttle.ts";
 import type { SegmentReader } from "../segments/segmentReader.ts";
 import type { RaftStore } from "../storage/raftStore.ts";
 import { replicationTimeoutUs } from "../timeouts.ts";
@@ -55,6 +56,7 @@ interface RaftPartitionsParts {
   readonly store: RaftStore;
   readonly reader: Pick<SegmentReader, "request">;
   readonly flusher: CopyFlusher;
+  readonly throttle: Throttle;
   /** The generation of this node's disk. */
   readonly generation: number;
   /** The metadata that this node has applied. */
@@ -103,10 +105,14 @@ export class RaftPartitions {
   constructor(parts: RaftPartitionsParts) {
     const { config, generation, metadata, store } = parts;
     this.#parts = parts;
-    this.copies = new OutgoingCopies(parts, ({ group }) => {
-      const raft = this.#byNumber.get(group)?.raft;
-      return raft?.role === "leader" ? raft.term : null;
-    });
+    this.copies = new OutgoingCopies(
+      parts,
+      ({ group }) => {
+        const raft = this.#byNumber.get(group)?.raft;
+        return raft?.role === "leader" ? raft.term : null;
+      },
+      ({ group }) => this.#byNumber.get(group)?.loop.confState.learners ?? [],
+    );
     this.#observer = parts.out.wantsEvents ? new EntryObserver(parts.out) : null;
     this.#self = memberId(config.id, generation);
     this.#unassigned = new Set([...store.groups].filter((group) => group > 0));
@@ -263,7 +269,10 @@ export class RaftPartitions {
         canVote: () =>
           this.#parts.isRegistered() || !mayVoteAlone(this.#groups.get(key)?.metadata ?? metadata),
         isReachable: this.#isReachable,
-        send: (message) => this.#send(group, withCommit(message, loop), log.logEndOffset),
+        send: (message) => {
+          if (this.copies.admitsEntries(log, message))
+            this.#send(group, withCommit(message, loop), log.logEndOffset);
+        },
       },
       maxMessageBytes: config.fetchMaxBytes,
       events,

@@ -43,7 +43,7 @@ function nextHighWatermark(context: PartitionsContext, led: LedPartition): Offse
 }
 
 /** Whether a follower is about to rejoin the ISR (Kafka: shouldWaitForReplicaToJoinIsr). */
-function isReturning(
+export function isReturning(
   { clock, config, state }: PartitionsContext,
   replica: NodeId,
   { caughtUpAtUs, brokerEpoch }: FollowerProgress,

@@ -141,6 +141,11 @@ export type LogRead = (
   readonly aborted?: readonly AbortedTransaction[];
 };
 
+/** The size of the batches that a read returns. */
+export function sizeOfRead(read: LogRead): number {
+  return read.kind === "bytes" ? read.bytes.length : read.sizeBytes;
+}
+
 /** The result of a search by timestamp. */
 export interface TimedOffset {
   readonly offset: Offset;

@@ -1,6 +1,6 @@
 import { OTHER_OPTIONS, readOtherOption } from "../../../metadata/index.ts";
 import type { OtherOption } from "../../../metadata/index.ts";
-import { storedOnly } from "../../../metadata/otherOptions.ts";
+import { enforced, storedOnly } from "../../../metadata/otherOptions.ts";
 import { ConfigSource, ConfigType, ErrorCode } from "../../../wire/index.ts";
 import type { DescribedConfig } from "../../../wire/index.ts";
 import { quoted } from "../../quoted.ts";
@@ -11,12 +11,12 @@ import { described, synonymsOf } from "./configLayers.ts";
 import type { ConfigLayers } from "./configLayers.ts";
 import { invalidConfig, readTopicConfig } from "../../controller/topicConfigs.ts";
 
-/** kafka-reassign-partitions sets and deletes these. Replication is never throttled. */
+/** kafka-reassign-partitions sets and deletes these. A broker has one log directory, so the last has no effect. */
 export const THROTTLE_OPTIONS: readonly OtherOption[] = [
-  "follower.replication.throttled.rate",
-  "leader.replication.throttled.rate",
-  "replica.alter.log.dirs.io.max.bytes.per.second",
-].map((name) => storedOnly(name, "long", ""));
+  enforced("follower.replication.throttled.rate", "long", ""),
+  enforced("leader.replication.throttled.rate", "long", ""),
+  storedOnly("replica.alter.log.dirs.io.max.bytes.per.second", "long", ""),
+];
 
 /** Validates a config for one broker, or for all brokers if `broker` is empty. */
 export function readBrokerConfig(
@@ -60,8 +60,11 @@ export function describeBrokerConfigs(broker: string, all: ConfigLayers): Descri
   const layers = all.filter(
     ([source]) => broker !== "" || source === ConfigSource.DYNAMIC_DEFAULT_BROKER,
   );
-  const throttles = THROTTLE_OPTIONS.map(({ name }) => {
-    return { name, type: ConfigType.LONG, meaning: "Has no effect on this broker" };
+  const throttles = THROTTLE_OPTIONS.map(({ name, hasEffect }) => {
+    const meaning = hasEffect
+      ? "The bytes per second at which throttled replicas that are out of sync are copied"
+      : "Has no effect on this broker";
+    return { name, type: ConfigType.LONG, meaning };
   });
   return [...BROKER_OPTIONS, ...throttles].flatMap(({ name, type: configType, meaning }) => {
     const synonyms = synonymsOf(layers, name);

@@ -11,6 +11,7 @@ import type { DiskUser } from "../../outbox.ts";
 import type { BrokerInput, BrokerOutput, PeerMessage } from "../../io.ts";
 import { DiskQueue, Outbox } from "../../outbox.ts";
 import { ReplicaLog } from "../../replicas/replicaLog.ts";
+import { Throttle } from "../../replicas/throttle.ts";
 import { SegmentFlusher } from "../../segments/segmentFlusher.ts";
 import { SegmentReader } from "../../segments/segmentReader.ts";
 import { RaftStore } from "../../storage/raftStore.ts";
@@ -84,6 +85,7 @@ export class PartitionNode implements TestNode {
       isRegistered: () => true,
       reader: this.#reader,
       flusher: this.#flusher,
+      throttle: new Throttle({ config, clock: cluster, metadata: () => cluster.metadata }),
       config,
       clock: cluster,
       out,
