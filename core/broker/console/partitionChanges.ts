@@ -107,7 +107,7 @@ function moveAll(before: ClusterMetadata, moves: readonly Move[], isCancel = fal
   };
 }
 
-/** The command that starts a move, or why there is none. This depends on the ISR, which may change until the command is committed. */
+/** The command that starts a move, or why there is none. Each step checks again, because the ISR may change. */
 function moveCommand(
   metadata: ClusterMetadata,
   of: PartitionMetadata,
