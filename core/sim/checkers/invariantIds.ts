@@ -51,6 +51,8 @@ const FROZEN_TITLES = {
   "entries-applied": "Entries are committed and applied",
   "partitions-recover": "Partitions recover",
   "writes-acknowledged": "Writes are acknowledged",
+  "operations-harmless": null,
+  "healthy-is-true": null,
   "reads-served": "Reads are served",
   "requests-answered": null,
   "raft-on-time": null,

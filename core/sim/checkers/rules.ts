@@ -221,6 +221,16 @@ export const WRITES_ACKNOWLEDGED = liveness(
   "Writes are acknowledged",
   "A healthy cluster acknowledges a record before its producer gives up.",
 );
+export const OPERATIONS_HARMLESS = liveness(
+  "operations-harmless",
+  "An operation does no harm",
+  "While the replicas that could acknowledge a write stay up and connected, a move, repair or leader change pauses writes only for a handover.",
+);
+export const HEALTHY_IS_TRUE = liveness(
+  "healthy-is-true",
+  "A healthy report is true",
+  "If health reports healthy, every partition accepts writes, and one with enough replicas can spare any broker.",
+);
 export const READS_SERVED = liveness(
   "reads-served",
   "Reads are served",
@@ -252,6 +262,8 @@ export const PROGRESS_RULES: readonly Rule[] = [
   ENTRIES_APPLIED,
   PARTITIONS_RECOVER,
   WRITES_ACKNOWLEDGED,
+  OPERATIONS_HARMLESS,
+  HEALTHY_IS_TRUE,
   READS_SERVED,
   REQUESTS_ANSWERED,
   LOGS_BOUNDED,

@@ -109,10 +109,11 @@ export class Disk implements DiskProbe {
   #backup: DiskBackup | undefined;
   #lastCrash: DiskCrash | undefined;
   #wipes = 0;
+  #capacityBytes = 0;
+  #hasRunOut = false;
   label: DiskLabel = { serial: 0, marks: [] };
   /** True as long as no fsync on this disk has lied. */
   isHonest = true;
-  capacityBytes = 0;
 
   /** If `keepRecent` is false, `recentWrites` is always empty. `blocks` is shared by all disks. */
   constructor(
@@ -156,6 +157,20 @@ export class Disk implements DiskProbe {
   /** The files under the names that the last directory sync has covered. */
   get durableFiles(): readonly DiskFile[] {
     return this.#files.list(true);
+  }
+
+  get capacityBytes(): number {
+    return this.#capacityBytes;
+  }
+
+  set capacityBytes(capacityBytes: number) {
+    this.#capacityBytes = capacityBytes;
+    this.#hasRunOut = false;
+  }
+
+  /** Whether the fault "full" is on, or a write has exceeded the current capacity. */
+  get isFull(): boolean {
+    return this.#faults.full || this.#hasRunOut;
   }
 
   /** Whether a write may fail for lack of space. */
@@ -358,6 +373,7 @@ export class Disk implements DiskProbe {
     const { bytes } = operation;
     const fittingBytes = this.#fittingBytes(bytes.length);
     const isFull = fittingBytes < bytes.length;
+    this.#hasRunOut ||= isFull && !this.#faults.full;
     const written = isFull ? bytes.subarray(0, fittingBytes) : bytes;
     const from = file.sizeBytes;
     this.#files.append(file, written);

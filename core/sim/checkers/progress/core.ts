@@ -12,9 +12,11 @@ export interface Core {
   readonly slow: ReadonlySet<NodeId>;
   /** The longest message plus write among those brokers; 0 if there are none. */
   readonly slowHopUs: number;
+  /** The same among all running brokers. */
+  readonly hopUs: number;
 }
 
-const NO_CORE: Core = { brokers: [], slow: new Set(), slowHopUs: 0 };
+const NO_CORE: Core = { brokers: [], slow: new Set(), slowHopUs: 0, hopUs: 0 };
 
 /** Raft needs a round trip, including its writes, to be well below the timeouts (Raft paper, section 5.6). */
 const HOPS_PER_TIMEOUT = 4;
@@ -26,7 +28,7 @@ export function coreOf(world: ActionWorld): readonly Broker[] {
 }
 
 /** Has no brokers if there is no such majority, or if a fault is active that may prevent all progress. */
-export function toleratedCoreOf(world: ActionWorld): Core {
+export function toleratedCoreOf(world: ActionWorld, allowsFullDisks = false): Core {
   const { options, processes } = world;
   const { cuts, links, settings } = world.networkFaults;
   const isLossy = links.some(({ isCut, lossPercent }) => isCut || lossPercent > 0);
@@ -34,13 +36,15 @@ export function toleratedCoreOf(world: ActionWorld): Core {
   const running: Broker[] = [];
   const slow = new Set<NodeId>();
   let slowHopUs = 0;
+  let longestHopUs = 0;
   for (const { node, state, broker, disk, clock, isPaused, isShuttingDown } of processes) {
     if (state !== "running" || broker === null) continue;
     const isHeld = isPaused || isShuttingDown || hasBreakpoint(broker);
-    if (isHeld || clock.percent !== 100 || disk.mayBeFull) return NO_CORE;
+    if (isHeld || clock.percent !== 100 || (disk.mayBeFull && !allowsFullDisks)) return NO_CORE;
     const factor = disk.faults.slow ? options.slowDiskFactor : 1;
     const writeUs = factor * (options.syncMaxUs + options.writeMaxUs);
     const hopUs = settings.latencyMaxUs + extraLatencyUs(node, world) + writeUs;
+    longestHopUs = Math.max(longestHopUs, hopUs);
     if (HOPS_PER_TIMEOUT * hopUs > raftSlackUs(broker.config)) {
       if (hopUs > toleratedHopUs(broker.config)) return NO_CORE;
       slow.add(node);
@@ -63,7 +67,8 @@ export function toleratedCoreOf(world: ActionWorld): Core {
     };
     // Only CheckQuorum keeps a removed node from deposing leaders (Raft thesis, section 4.2.3).
     const mayBeDisrupted = voters.length < side.length && !hasCheckQuorum(side[0]!.config);
-    if (side.every(hasQuorum)) return mayBeDisrupted ? NO_CORE : { brokers: side, slow, slowHopUs };
+    if (side.every(hasQuorum))
+      return mayBeDisrupted ? NO_CORE : { brokers: side, slow, slowHopUs, hopUs: longestHopUs };
   }
   return NO_CORE;
 }

@@ -1,19 +1,21 @@
 import { formatSeconds, nodeName } from "../../../base/format.ts";
 import type { Broker } from "../../../broker/index.ts";
 import { fetchTimeoutUs, requestTimeoutUs } from "../../../broker/timeouts.ts";
-import { isInternalTopic, partitionKey } from "../../../metadata/index.ts";
-import { otherEntries } from "../../../metadata/otherOptions.ts";
-import type { ClusterMetadata } from "../../../metadata/index.ts";
+import { partitionKey } from "../../../metadata/index.ts";
+import type { PartitionMetadata } from "../../../metadata/index.ts";
 import type { ActionWorld } from "../../actions/action.ts";
-import type { Action } from "../../actions/actions.ts";
+import type { Action, ActionOf } from "../../actions/actions.ts";
 import type { History } from "../../client/history.ts";
 import type { Flight } from "../../network/network.ts";
 import type { Breach } from "../checker.ts";
 import { NO_NEEDLESS_WORK, READS_SERVED, WRITES_ACKNOWLEDGED } from "../rules.ts";
+import { Availability } from "./availability.ts";
 import { mayMissHeartbeat, toleratedCoreOf } from "./core.ts";
 import type { Core } from "./core.ts";
 import { coordinatorDebts, Debts, groupName } from "./debts.ts";
 import type { Debt } from "./debts.ts";
+import { mayBeRejected } from "./rejections.ts";
+import { writePathOf } from "./writePath.ts";
 
 /** Split votes make an election last for five deadlines less than once in a billion times. */
 const SLOW_FACTOR = 5;
@@ -45,7 +47,10 @@ interface Calm {
 interface Write {
   readonly operation: number;
   readonly key: string;
-  readonly partitions: ClusterMetadata["partitions"];
+  /** The partition's metadata, if the cluster owed nothing. */
+  readonly quiet: PartitionMetadata | null;
+  /** Whether the client also has the time to follow a new leader. */
+  readonly outlastsHandover: boolean;
 }
 
 /**
@@ -58,6 +63,7 @@ export class Progress {
   readonly #history: History;
   readonly #openTransactions: () => readonly Debt[];
   readonly #timeoutUs: number;
+  readonly #availability: Availability;
   #nextCheckUs = 0;
   #calm: Calm | null = null;
   #write: Write | null = null;
@@ -79,11 +85,13 @@ export class Progress {
     const { electionTicks, maxElectionTicks = 0, tickUs } = world.options;
     // The deadlines assume that no election timeout is more than twice as long as this.
     this.#timeoutUs = Math.max(electionTicks, maxElectionTicks / 2) * tickUs;
+    this.#availability = new Availability(world, history, this.#timeoutUs);
   }
 
   get isSettled(): boolean {
     if (this.#write !== null && this.#stateOf(this.#write) !== "done") return false;
-    return this.#debtsOf(toleratedCoreOf(this.#world)).all.length === 0;
+    const { all } = this.#debtsOf(toleratedCoreOf(this.#world));
+    return all.length === 0 && this.#availability.isSettled;
   }
 
   #debtsOf(core: Core): Debts {
@@ -102,13 +110,9 @@ export class Progress {
     this.#calm = null;
     this.#reader = action.kind === "readMetadata" ? this.#healthyVoter(action.node) : null;
     if (action.kind !== "produce") this.#write = null;
-    else if (
-      action.node === null &&
-      action.acks !== 0 &&
-      !action.idempotent &&
-      !this.#hasOperation()
-    )
-      this.#write = this.#expectedWrite(action.topic, action.partition);
+    else if (action.node === null && action.acks !== 0 && !this.#hasOperation())
+      this.#write = this.#expectedWrite(action);
+    this.#availability.acting(action);
   }
 
   check(): Breach | null {
@@ -117,9 +121,12 @@ export class Progress {
     if (nowUs < this.#nextCheckUs) return null;
     this.#nextCheckUs = nowUs + this.#timeoutUs / 2;
     const core = toleratedCoreOf(world);
-    if (core.brokers.length === 0 || this.#hasLateMessage(false) || core.brokers.some(hasBacklog)) {
+    const isDelayed = this.#hasLateMessage(false) || core.brokers.some(hasBacklog);
+    if (isDelayed) this.#availability.disturbed();
+    const unavailable = this.#availability.check(core);
+    if (core.brokers.length === 0 || isDelayed) {
       this.#calm = this.#write = this.#reader = null;
-      return null;
+      return unavailable;
     }
     const debts = this.#debtsOf(core);
     const calm = this.#calmOf(core.brokers);
@@ -133,6 +140,7 @@ export class Progress {
       ) +
       SLOW_HOPS * core.slowHopUs;
     return (
+      unavailable ??
       this.#checkDebts(calm, debts, deadlineUs) ??
       this.#checkWrite(core.brokers, debts) ??
       this.#checkRead(debts) ??
@@ -201,58 +209,65 @@ export class Progress {
     return { rule: NO_NEEDLESS_WORK, text };
   }
 
-  /** Null unless every node is up, nothing is owed, and no message is late. */
-  #healthyController(): Broker | null {
+  /** The work that is owed; null unless every node is up and no message is late. */
+  #debtsWithoutFaults(): Debts | null {
     const world = this.#world;
     const core = toleratedCoreOf(world);
     if (core.brokers.length < world.processes.length || this.#hasLateMessage(true)) return null;
-    const { all, controller } = new Debts(core, world);
-    return all.length === 0 ? controller : null;
+    return new Debts(core, world);
   }
 
-  /** Null unless the cluster is healthy and the client waits long enough. */
-  #expectedWrite(topic: string, partition: number): Write | null {
-    const controller = this.#healthyController();
+  /** Null unless the cluster is healthy or merely busy, and the client waits long enough. */
+  #expectedWrite(record: ActionOf<"produce">): Write | null {
+    const { all = [], controller = null } = this.#debtsWithoutFaults() ?? {};
     if (controller === null) return null;
-    const { options } = this.#world;
-    const key = partitionKey(topic, partition);
+    const world = this.#world;
+    const { options } = world;
+    const key = partitionKey(record.topic, record.partition);
     const patienceUs = Math.min(
       options.clientDeliveryTimeoutUs,
       options.clientRequestTimeoutUs,
       options.produceTimeoutMs * 1_000,
     );
     const attemptUs = options.clientRetryBackoffUs + 4 * options.clientLatencyMaxUs;
-    const {
-      config,
-      metadata: { partitions, topics },
-    } = controller;
-    const { slowHopUs } = toleratedCoreOf(this.#world);
+    const { config, metadata } = controller;
+    const { brokers, slowHopUs } = toleratedCoreOf(world);
     const fetchUs = fetchTimeoutUs(config, slowHopUs) + config.fetchBackoffUs;
-    if (patienceUs < fetchUs + 4 * attemptUs + SLOW_HOPS * slowHopUs) return null;
-    const { isr = [], replicas = [] } = partitions.get(key) ?? {};
-    const hasLimits =
-      isInternalTopic(topic) || otherEntries(topics.get(topic)?.otherOptions).length > 0;
-    if (isr.length === 0 || isr.length < replicas.length || hasLimits) return null;
-    return { operation: this.#history.operations.length, key, partitions };
+    const neededUs = fetchUs + 4 * attemptUs + SLOW_HOPS * slowHopUs;
+    const partition = metadata.partitions.get(key);
+    if (patienceUs < neededUs || partition === undefined) return null;
+    if (mayBeRejected(record, controller, world)) return null;
+    const { epoch, obstacle } = writePathOf(key, metadata, brokers);
+    if (epoch === null || obstacle !== null) return null;
+    // A slow broker cannot stay the leader of a Raft group.
+    const outlastsHandover = slowHopUs === 0 && options.clientDeliveryTimeoutUs >= 2 * neededUs;
+    if (all.length > 0 && !(outlastsHandover && this.#availability.isAtRest)) return null;
+    const operation = this.#history.operations.length;
+    return { operation, key, quiet: all.length === 0 ? partition : null, outlastsHandover };
   }
 
   #checkWrite(core: readonly Broker[], { controller }: Debts): Breach | null {
     const write = this.#write;
     if (write === null) return null;
+    const { key, quiet, outlastsHandover } = write;
     const state = this.#stateOf(write);
-    // An earlier fault may still cause an election, or stop a node.
-    const isSame =
+    // An earlier fault may still stop a node, or cause an election that takes any time.
+    const isDue =
       core.length === this.#world.processes.length &&
-      controller?.metadata.partitions === write.partitions;
-    if (state !== "running" || !isSame) this.#write = null;
-    if (state !== "gaveUp" || !isSame) return null;
-    const text = `A record for ${write.key} was never acknowledged, although all brokers were up and in sync.`;
-    return { rule: WRITES_ACKNOWLEDGED, text, partition: write.key };
+      controller !== null &&
+      (controller.metadata.partitions.get(key) === quiet ||
+        (outlastsHandover && !this.#availability.isInterrupted(controller, key)));
+    if (state !== "running" || !isDue) this.#write = null;
+    if (state !== "gaveUp" || !isDue) return null;
+    const text = `A record for ${key} was never acknowledged, although all brokers were up and enough were in sync.`;
+    return { rule: WRITES_ACKNOWLEDGED, text, partition: key };
   }
 
   /** Null unless the cluster is healthy and this node is a voter. */
   #healthyVoter(node: number): Broker | null {
-    const voters = this.#healthyController()?.raft?.status().confState.voters ?? [];
+    const debts = this.#debtsWithoutFaults();
+    const controller = debts?.all.length === 0 ? debts.controller : null;
+    const voters = controller?.raft?.status().confState.voters ?? [];
     const { brokers, slow } = toleratedCoreOf(this.#world);
     // A read times out with the election timeout.
     if (slow.size > 0) return null;
