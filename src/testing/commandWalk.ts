@@ -2,6 +2,8 @@ import type { Run, World } from "@chronik/core/sim";
 import type { WorldView } from "@chronik/core/view";
 import { createActor } from "xstate";
 import { required } from "../../core/base/assert.ts";
+import { fitsBaseWorld } from "../../core/sim/run/checkOptions.ts";
+import { createWorld } from "../../core/sim/world/world.ts";
 import type { Command } from "../../ui/controls/command/command.ts";
 import { allCommands, objectCommands } from "../../ui/controls/command/objectCommands.ts";
 import type { Intent, PageState } from "../../ui/page.ts";
@@ -30,7 +32,8 @@ export class CommandWalk {
   /** Like a visitor's first action, the walk starts a branch without the run's later actions. */
   constructor(run: Run, fromUs: number, followed: string | null) {
     let world: World | undefined;
-    const create: CreateWorld = (...parts) => (world = createBaseWorld(...parts));
+    const createFitting = fitsBaseWorld(run.options) ? createBaseWorld : createWorld;
+    const create: CreateWorld = (...parts) => (world = createFitting(...parts));
     this.#replay = new Replay(run, null, "explained", create, followed);
     this.world = required(world, "a replay has a world");
     this.#followed = followed;

@@ -4,6 +4,13 @@ import { group } from "d3-array";
 import { formatSeconds, nodeName } from "../../core/base/format.ts";
 import { diverge, isAhead } from "../../core/broker/identity/diskMarks.ts";
 import { HARD_STATE_KEPT } from "../../core/sim/checkers/raft/hardStateKept.ts";
+import {
+  HEALTHY_IS_TRUE,
+  OPERATIONS_HARMLESS,
+  PROGRESS_RULES,
+  STEP_RULES,
+} from "../../core/sim/checkers/rules.ts";
+import { mostUpToDateBroker } from "../../core/sim/node/mostUpToDateBroker.ts";
 import { pick, splitChance, weighted } from "../../core/sim/world/chance.ts";
 import type { Chance, Weights } from "../../core/sim/world/chance.ts";
 import { acts } from "../../ui/controls/command/command.ts";
@@ -32,8 +39,21 @@ const INTERESTS: readonly RegExp[] = [
   /^(?:backUpDisk|restoreDisk|restart|powerCut|send|preVote)$/,
   /^(?:wipeDisk|kill|restart|removeNode|createTopic|send)$/,
   /^(?:manual|deliverInbox|dropInbox|timeOut|send|kill|restart|repair)$/,
+  /^(?:move|cancelMove|reassign|electPreferred|kill|restart|send)$/,
+  /^(?:move|kill|repair|producer|fault)$/,
   /./,
 ];
+/** The promises to operators are checked during a visit. Progress after it is up to `recover`. */
+const PROMISES = {
+  checkProgress: true,
+  contractChecker: false,
+  skippedInvariants: [...PROGRESS_RULES, ...STEP_RULES]
+    .filter((rule) => rule !== OPERATIONS_HARMLESS && rule !== HEALTHY_IS_TRUE)
+    .map(({ id }) => id!),
+};
+/** After a shorter pause, `health` need not know of a fault. */
+const DETECTION_US = 2_500_000;
+const RESPONSE_US = 600_000;
 
 export interface Visit extends Outcome {
   readonly world: World;
@@ -50,7 +70,12 @@ export function randomVisit({ name, run, viewAtUs }: Scenario, seed: number): Vi
   const { actions, ...setup } = run(seed);
   const honest = actions.filter((one) => one.kind !== "diskFault" || one.fault !== "lyingSync");
   const followed = setup.options.emptyRaftLogs ? "orders-0" : pick(chance, [null, "raft-0"]);
-  const walk = new CommandWalk({ ...setup, actions: honest }, viewAtUs ?? OPENS_AT_US, followed);
+  const options = { ...setup.options, ...PROMISES };
+  const walk = new CommandWalk(
+    { ...setup, options, actions: honest },
+    viewAtUs ?? OPENS_AT_US,
+    followed,
+  );
   const { world } = walk;
   const process = pick(chance, world.processes);
   const victim = nodeName(process.node);
@@ -70,14 +95,22 @@ export function randomVisit({ name, run, viewAtUs }: Scenario, seed: number): Vi
       harm.outdatedGeneration = witnesses > 0 ? (process.remains?.generation ?? -1) : -1;
       harm.isUnknownToMajority = 2 * witnesses < world.processes.length;
     }
-    walk.wait(weighted(chance, PAUSES_US));
+    const pauseUs = weighted(chance, PAUSES_US);
+    walk.wait(pauseUs);
+    if (pauseUs < DETECTION_US) return;
+    world.act({ kind: "admin", command: { kind: "health" } });
+    walk.wait(RESPONSE_US);
   }
   if (followed === "raft-0") perform(createTopic("raft", world, chance));
   for (let left = chance.between(8, 30); left > 0; left--) {
     if (world.violation !== null || walk.eventCount > EVENTS_MAX) break;
     const form = createTopic(pick(chance, ["raft", "isr"] as const), world, chance);
     const kinds = group(
-      [...walk.commands(() => [`disk:${victim}`]).filter(isAllowed), form],
+      [
+        ...walk.commands(() => [`disk:${victim}`]).filter(isAllowed),
+        form,
+        ...anyMove(world, chance),
+      ],
       kindOf,
     );
     const ofKind = weighted(
@@ -122,4 +155,16 @@ function createTopic(mode: "raft" | "isr", { processes }: World, chance: Chance)
     disabledReason: null,
     does: acts({ kind: "createTopic", topic: mode, replicationMode: mode, ...shape }),
   };
+}
+
+/** The palette accepts any list of nodes, whereas the menus keep the number of replicas. */
+function anyMove({ processes }: World, chance: Chance): readonly Command[] {
+  const partitions = [...(mostUpToDateBroker(processes)?.metadata.partitions ?? [])];
+  const replicas = processes.map(({ node }) => node).filter(() => chance.below(2) === 0);
+  if (partitions.length === 0 || replicas.length === 0) return [];
+  const [key, { topic, partition }] = pick(chance, partitions);
+  const command = { kind: "reassign", topic, partition, replicas } as const;
+  const name = `Move ${key} to ${replicas.map(nodeName).join(", ")}`;
+  const does = acts({ kind: "admin", command });
+  return [{ id: "move", name, section: "replicas", disabledReason: null, does }];
 }

@@ -248,8 +248,8 @@ export const BROKER_MUTANTS: readonly Mutant[] = [
     area: "moves",
     hunk: [
       "core/broker/multiraft/membershipPlan.ts#move",
-      "const [leaving] = learners;",
-      'if (voters.length > 0) return { kind: "completeReassignment" }; const [leaving] = learners;',
+      "const leaving =",
+      'if (voters.length > 0) return { kind: "completeReassignment" }; const leaving =',
     ],
     harm: "The leader fails while the new voters are still in the joint configuration, whose old voters are deleted.",
   },
@@ -262,5 +262,31 @@ export const BROKER_MUTANTS: readonly Mutant[] = [
       "",
     ],
     harm: "Without pre-vote and CheckQuorum, a replica that has missed its removal deposes the leader with every campaign.",
+  },
+  {
+    id: "voters-change-unprobed",
+    area: "moves",
+    hunk: ["core/broker/multiraft/membershipPlan.ts#afterProbe", "isProbed ? step : PROBE", "step"],
+    harm: "An idle partition is reduced to replicas of which one has just died, and its group loses its quorum.",
+  },
+  {
+    id: "first-fetch-catches-up",
+    area: "moves",
+    hunk: [
+      "core/broker/replicas/isr.ts##updateProgress",
+      "fetchOffset >= progress.leaderEndOffsetAtFetch",
+      "fetchOffset >= progress.leaderEndOffsetAtFetch || progress.leaderEndOffsetAtFetch === Infinity",
+    ],
+    harm: "The high watermark waits for a new replica's whole copy, or for the lag limit, and so does every write with acks=all.",
+  },
+  {
+    id: "lagging-voter-unreported",
+    area: "moves",
+    hunk: [
+      "core/broker/multiraft/voterLag.ts#measure",
+      "behind.map(({ id }) => nodeOfMember(id))",
+      "[]",
+    ],
+    harm: "The cluster reports that it is healthy while a voter lacks records, so a rolling restart stops a broker that the group needs.",
   },
 ];

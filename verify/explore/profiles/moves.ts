@@ -1,8 +1,7 @@
-import type { NodeId } from "../../../core/base/ids.ts";
-import { isReassigning, originOf } from "../../../core/metadata/index.ts";
+import { isReassigning } from "../../../core/metadata/index.ts";
 import type { RawNode } from "../../../core/raft/index.ts";
 import { linger } from "../../../core/sim/explore/director.ts";
-import type { Director, Move, Profile } from "../../../core/sim/explore/director.ts";
+import type { Director, Profile } from "../../../core/sim/explore/director.ts";
 import * as faults from "../../../core/sim/explore/faults/moves.ts";
 import { endFaults, REPLICATION_OPTIONS, starve } from "../../../core/sim/explore/profiles/isr.ts";
 import { replace } from "../../../core/sim/explore/profiles/membership.ts";
@@ -20,27 +19,13 @@ import { electLeader } from "../../../core/sim/explore/profiles/raft.ts";
 import { endure, retry } from "../../../core/sim/explore/strategies.ts";
 import type { SimWorld } from "../../../core/sim/explore/faults/simWorld.ts";
 import type { Process } from "../../../core/sim/node/process.ts";
+import { cancel, move, operationRound, queryHealth } from "./operations.ts";
 
 /** Long enough for most moves to complete. */
 const MOVE_TICKS = 25;
 
 const raftOf = ({ broker }: Process): RawNode | undefined =>
   broker?.raftPartitions?.groups.get(KEY)?.raft;
-
-function moveTo(director: Director, replicas: readonly NodeId[]): void {
-  director.act({
-    kind: "admin",
-    command: { kind: "reassign", topic: TOPIC, partition: 0, replicas },
-  });
-}
-
-const move: Move = (director) =>
-  moveTo(director, director.someNodes(director.pick([1, 2, 3, 3, 3, 4])));
-
-const cancel: Move = (director) => {
-  const partition = partitionOf(director.world);
-  if (partition !== undefined) moveTo(director, originOf(partition));
-};
 
 /** Starts a move, and disturbs it at some of its steps. */
 function moveRound(director: Director): void {
@@ -68,11 +53,13 @@ function standing(process: Process): string {
   return [status.role === "leader", voters.includes(status.id), votersOutgoing.length > 0].join();
 }
 
-/** Reassignments of a partition in "raft" mode. Every run ends healed, so every move must complete. */
+/** Moves, repairs and leader changes of a partition. Every run ends healed, so every move must complete. */
 export const MOVES: Profile = {
   options: [
     nodeCounts(4, 3, 4, 5, 5, 6),
     ...REPLICATION_OPTIONS.slice(0, 2),
+    // Kafka's lag limit is many times as long as a handover.
+    [{}, { replicaLagTimeMaxUs: 6_000_000 }],
     ELECTION_RULES,
     CONFIGS,
     [
@@ -90,17 +77,18 @@ export const MOVES: Profile = {
   ],
   setup(director) {
     electLeader(director);
+    const replicationFactor = director.pick([3, 3, 2, 1]);
     director.act({
       kind: "createTopic",
       topic: TOPIC,
       partitionCount: 1,
-      replicationFactor: director.pick([3, 3, 2, 1]),
-      minInsyncReplicas: 1,
-      replicationMode: "raft",
+      replicationFactor,
+      minInsyncReplicas: Math.min(replicationFactor, director.pick([1, 2])),
+      replicationMode: director.pick(["raft", "raft", "isr"]),
     });
     director.calm("heartbeat");
   },
-  round: moveRound,
+  round: (director) => director.pick([moveRound, operationRound])(director),
   ending(director, isFaultless) {
     const any = director as unknown as Director<SimWorld>;
     if (!isFaultless && director.oneIn(4)) endure(any);
@@ -114,6 +102,7 @@ export const MOVES: Profile = {
     [produce(-1), 3],
     [produce(-1, true), 2],
     [consume, 1],
+    [queryHealth, 1],
     [faults.electPreferredLeaders, 1],
   ],
   faults: [
