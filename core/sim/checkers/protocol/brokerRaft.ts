@@ -204,7 +204,8 @@ export class BrokerRaft {
         role === undefined ||
         (role.metadata.leaderEpoch === partition?.leaderEpoch &&
           role.metadata.partitionEpoch === partition.partitionEpoch &&
-          role.minInsyncReplicas === topic?.config.minInsyncReplicas);
+          role.minInsyncReplicas ===
+            Math.min(topic?.config.minInsyncReplicas ?? 0, partition.replicas.length));
       if (isCurrent && replicas.get(key)?.topicId === topic?.topicId) continue;
       const text = `installed a snapshot, but did not bring its replica of ${key} in line with it`;
       return this.#fail(LOGS_FOLLOW_LEADER, text, { partition: key });
