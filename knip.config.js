@@ -16,7 +16,7 @@ export default {
         "verify/compat/*.mjs",
         "verify/mutants/{engine,searchProcess}.ts",
         "verify/explore/measure/coverageProcess.ts",
-        "verify/compat/recordWorkshopNames.ts",
+        "verify/compat/record{Schemas,WorkshopNames}.ts",
         "verify/explore/jobs/worker.ts",
         "verify/bench/*/*Process.ts",
         "verify/nodes/chronik/main.ts",

@@ -73,7 +73,7 @@ export function decodeMetadata(bytes: Uint8Array): MetadataDecoded {
   return { ok: false, path: problem.path, message: problem.message };
 }
 
-function readMetadata(fields: Fields): ClusterMetadata {
+export function readMetadata(fields: Fields): ClusterMetadata {
   const nodes = new Map<NodeId, NodeMetadata>();
   for (const one of fields.inners("nodes")) {
     const node = readNode(one);

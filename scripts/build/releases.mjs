@@ -72,7 +72,7 @@ export async function pageOf(version) {
 }
 
 /** Extracts a commit into a directory. */
-function extract(version, commit, folder) {
+export function extract(version, commit, folder) {
   const maxBuffer = 2 ** 30;
   const archive = spawnSync("git", ["archive", commit], { cwd: root, maxBuffer });
   checkExited("git", archive);

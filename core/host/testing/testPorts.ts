@@ -12,6 +12,7 @@ const FILES = [
   "fileErrors",
   "listener",
   "replaceBrokers",
+  "rollingUpgrade",
   "runbooks",
   "runBroker",
   "security",
