@@ -67,6 +67,18 @@ test.each([
   expect(log()).toContain("Health check passed again.");
 });
 
+test("a rejected peer is named as the cause of a lost quorum, but does not fail a healthy broker", () => {
+  const { cluster, others, monitor, log, healthProblem } = monitored(3);
+  const reason = "n2 runs release 0.6.0, which is too old.";
+  const recovery = { ok: true, event: null } as Recovery;
+  monitor.recovered(recovery, { problem: null }, { rejections: () => [reason] });
+  expect([healthProblem(), monitor.metrics!.healthWarnings()]).toEqual([null, [reason]]);
+  for (const id of others) cluster.kill(id);
+  cluster.run(6 * SECOND_US);
+  expect(healthProblem()).toBe(`No controller is reachable. ${reason}`);
+  expect(log()).toContain(`WARN Health check failed. No controller is reachable. ${reason}`);
+});
+
 test("an election does not fail the health check", () => {
   const { cluster, log, metric } = monitored(3, follower);
   cluster.kill(cluster.controller.id);

@@ -260,6 +260,20 @@ test.each([
 const heartbeat = { ...message("MsgHeartbeat", nodeId(1)), from: nodeId(2), term: term(3) };
 const raft = { kind: "raft", group: 0, generation: 0, toGeneration: 0 } as const;
 
+const { metadataVersion: _version, ...OLD_HANDSHAKE } = { ...handshake, release: "0.6.0" };
+
+test("rejects a broker that is too old for the metadata version, and reports it to the host", async () => {
+  const introduced: unknown[] = [];
+  await listen({
+    metadataVersion: 2,
+    introduced: ({ release }, rejection) => introduced.push([release, rejection]),
+  });
+  const response = await allFrom(await open(PEER_MAGIC, jsonPeerFrame(OLD_HANDSHAKE)));
+  const refusal = `n2 runs release 0.6.0, which is too old for this cluster's metadata version 2. Upgrade n2 to release ${OWN_RELEASE.release}.`;
+  expect(readJsonPeerFrame(response)).toEqual({ refusal, cluster });
+  expect(introduced).toEqual([["0.6.0", refusal]]);
+});
+
 test("closes a broker's connection after a malformed message", async () => {
   const received: unknown[] = [];
   await listen({ peerMessage: (from, { kind }) => received.push([from, kind]) });

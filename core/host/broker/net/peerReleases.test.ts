@@ -1,0 +1,83 @@
+import { once } from "node:events";
+import { createServer } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { PeerMessage } from "../../../broker/index.ts";
+import { nodesOf } from "../../../broker/testing/metadataOf.ts";
+import { NO_CREDENTIALS } from "../security/security.ts";
+import { handshakeOf, OWN_RELEASE } from "./handshake.ts";
+import { jsonPeerFrame } from "./peerFrame.ts";
+import { PeerLinks } from "./peerLinks.ts";
+import { PeerReleases } from "./peerReleases.ts";
+
+const MESSAGE: PeerMessage = {
+  kind: "request",
+  correlationId: 1,
+  generation: 0,
+  request: { api: "diskStatus" },
+};
+
+function watched(): { readonly releases: PeerReleases; readonly warnings: string[] } {
+  const warnings: string[] = [];
+  return { releases: new PeerReleases(1, (text) => void warnings.push(text)), warnings };
+}
+
+test("a rejection is logged once, and ends when the peer is accepted or has been silent", () => {
+  const now = vi.spyOn(performance, "now").mockReturnValue(0);
+  onTestFinished(() => now.mockRestore());
+  const { releases, warnings } = watched();
+  for (const direction of ["inbound", "outbound", "inbound"] as const) {
+    releases.met(2, direction, "0.6.0", "n2 is too old.");
+  }
+  releases.met(3, "inbound", "0.6.0", "n3 is too old.");
+  expect(warnings).toEqual(["n2 is too old.", "n3 is too old."]);
+  releases.met(3, "inbound", "0.7.0", null);
+  expect(releases.rejections()).toEqual(["n2 is too old."]);
+  now.mockReturnValue(60_000);
+  expect(releases.rejections()).toEqual([]);
+});
+
+test("the status lists the release in each broker's latest handshake", () => {
+  const { releases } = watched();
+  for (const release of ["0.7.0", "0.6.0"]) releases.met(2, "inbound", release, null);
+  releases.met(9, "inbound", "0.6.0", null);
+  const result = { facts: [], columns: [], rows: [] };
+  const response = { api: "admin", errorCode: 0, errorMessage: null, result } as const;
+  expect(releases.status(response, nodesOf(3)).result?.facts).toEqual([
+    { name: "metadata version", value: 2 },
+    { name: "releases", value: `n1 ${OWN_RELEASE.release}, n2 0.6.0, n3 unknown` },
+  ]);
+});
+
+test("a broker of 0.6.0 gets no more messages once the metadata version has risen", async () => {
+  const received = { bytes: 0, closes: 0 };
+  const server = createServer((socket: Socket) => {
+    socket.on("error", () => {}).on("close", () => received.closes++);
+    // The handshake ends with the closing brace of its JSON.
+    let isAccepted = false;
+    socket.on("data", (chunk: Buffer) => {
+      if (isAccepted) received.bytes += chunk.length;
+      else if ((isAccepted = chunk.includes("}"))) socket.write(jsonPeerFrame({ refusal: null }));
+    });
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { releases, warnings } = watched();
+  let version = 1;
+  const links = new PeerLinks({
+    handshake: () => handshakeOf("broker", "cluster", 1),
+    credentials: () => NO_CREDENTIALS,
+    addressOf: () => `127.0.0.1:${(server.address() as AddressInfo).port}`,
+    described: () => false,
+    metadataVersion: () => version,
+    releases,
+  });
+  onTestFinished(() => (links.close(), void server.close()));
+  links.send(2, MESSAGE);
+  await expect.poll(() => received.bytes).toBeGreaterThan(0);
+  const { bytes } = received;
+  version = 2;
+  const isRejectedOrServed = (): boolean => received.closes >= 2 || received.bytes > bytes;
+  await expect.poll(() => (links.send(2, MESSAGE), isRejectedOrServed())).toBe(true);
+  expect(received.bytes).toBe(bytes);
+  expect(warnings).toEqual([expect.stringMatching(/^n2 runs release 0\.6\.0, which is too old/)]);
+});
