@@ -6,7 +6,7 @@ import { awaitedByMove } from "../../metadata/moveProgress.ts";
 import { scriptedActions, scriptedRun } from "../story/scriptedRun.ts";
 import { World } from "../world/world.ts";
 
-export const KEY = "orders-0";
+const KEY = "orders-0";
 export const SNAPSHOTS = "snapshotEntries=4 snapshotTrailingEntries=0 partitionFlushBytes=1";
 
 /** Seven nodes, of which n7 is the controller. orders-0 starts on the first ones, and has three records. */
