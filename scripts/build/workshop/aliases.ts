@@ -16,6 +16,7 @@ export const ALIASES: readonly Alias[] = [
       this.#context.out.event(leaderProposed(of.leader, command, cause));
     }`,
   ],
+  ["core/broker/controller/elector.ts", 'import { hasQuorum } from "../../metadata/majority.ts";'],
   ["core/broker/apis/fetch.ts", "const sizeOf = sizeOfRead;"],
   ["core/broker/apis/produce.ts", "const DISK_TIMEOUT_MS_MIN = 2_000;"],
   ["core/broker/apis/partitions/verifications.ts", "const FIRST_BATCHES_KEPT = 10_000;"],
