@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, onTestFailed, onTestFinished, test } from "vitest";
 import { nodeId } from "../../core/base/ids.ts";
 import { scaled } from "../../core/base/testScale.contract.ts";

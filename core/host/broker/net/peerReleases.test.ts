@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { nodeId } from "../../../base/ids.ts";
 import type { PeerMessage } from "../../../broker/index.ts";
 import { nodesOf } from "../../../broker/testing/metadataOf.ts";
 import { NO_CREDENTIALS } from "../security/security.ts";
@@ -42,7 +43,13 @@ test("the status lists the release in each broker's latest handshake", () => {
   for (const release of ["0.7.0", "0.6.0"]) releases.met(2, "inbound", release, null);
   releases.met(9, "inbound", "0.6.0", null);
   const result = { facts: [], columns: [], rows: [] };
-  const response = { api: "admin", errorCode: 0, errorMessage: null, result } as const;
+  const response = {
+    api: "admin",
+    errorCode: 0,
+    errorMessage: null,
+    controllerId: nodeId(1),
+    result,
+  } as const;
   expect(releases.status(response, nodesOf(3)).result?.facts).toEqual([
     { name: "metadata version", value: 2 },
     { name: "releases", value: `n1 ${OWN_RELEASE.release}, n2 0.6.0, n3 unknown` },
