@@ -122,6 +122,7 @@ export class Serving {
       reader: this.#reader,
       flusher: this.#flusher,
       throttle: this.#throttle,
+      lendReserve: (sizeBytes) => this.#cleaning?.lendReserve(sizeBytes) ?? false,
       generation,
       metadata: () => state.metadata,
       isRegistered: () =>

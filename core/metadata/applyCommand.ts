@@ -3,6 +3,7 @@ import type { ClusterMetadata } from "./clusterMetadata.ts";
 import type { AllocateProducerIds, MetadataCommand } from "./command.ts";
 import { changed, isCountFrom, noOp } from "./commandApplied.ts";
 import type { CommandApplied } from "./commandApplied.ts";
+import { reportDiskShortage } from "./diskShortage.ts";
 import { alterConfigs } from "./dynamicConfigs.ts";
 import { raiseMetadataVersion } from "./metadataVersion.ts";
 import { addNode, admitNode, registerBroker, removeNode, setFenced } from "./nodeCommands.ts";
@@ -61,6 +62,7 @@ const APPLIERS: {
   registerBroker,
   fenceBroker: setFenced,
   unfenceBroker: setFenced,
+  reportDiskShortage,
   createTopic,
   deleteTopic,
   createPartitions,

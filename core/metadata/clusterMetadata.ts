@@ -1,5 +1,5 @@
 import type { LeaderEpoch, NodeId, Offset, PartitionEpoch } from "../base/ids.ts";
-import type { GroupHash, PartitionTarget, SeenEpochs } from "./command.ts";
+import type { DiskShortage, GroupHash, PartitionTarget, SeenEpochs } from "./command.ts";
 import type { OtherOptions } from "./otherOptionChanges.ts";
 import type { TopicConfig } from "./topicOptions.ts";
 
@@ -45,6 +45,8 @@ export interface NodeMetadata {
   readonly diskId?: string;
   /** See `RemoveNode`. Present only while the node is removed. */
   readonly isReplacing?: boolean;
+  /** Absent while the broker's disk has enough space. */
+  readonly diskShortage?: DiskShortage;
 }
 
 /** A topic's identity and configs. Its partitions are in `ClusterMetadata.partitions`. */

@@ -137,6 +137,10 @@ const GOLDEN: readonly (readonly [MetadataCommand, string])[] = [
     { kind: "allocateProducerIds", count: 1000, firstProducerId: 2000, node: nodeId(2) },
     `{"kind":"allocateProducerIds","node":2,"firstProducerId":2000,"count":1000}`,
   ],
+  [
+    { groups: [7], isFull: false, node: nodeId(4), kind: "reportDiskShortage" },
+    `{"kind":"reportDiskShortage","node":4,"isFull":false,"groups":[7]}`,
+  ],
   [{ version: 2, kind: "raiseMetadataVersion" }, `{"kind":"raiseMetadataVersion","version":2}`],
 ];
 

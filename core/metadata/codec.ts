@@ -2,7 +2,7 @@ import { assert } from "../base/assert.ts";
 import type { LeaderEpoch, Offset, PartitionEpoch } from "../base/ids.ts";
 import { utf8Decode, utf8Encode } from "../base/utf8.ts";
 import { NO_TOPIC_ID } from "./clusterMetadata.ts";
-import type { GroupHash, MetadataCommand } from "./command.ts";
+import type { DiskShortage, GroupHash, MetadataCommand } from "./command.ts";
 import { Fields, parseJson } from "./jsonFields.ts";
 import type { Problem } from "./jsonFields.ts";
 import { withOtherOptions } from "./otherOptionChanges.ts";
@@ -136,6 +136,7 @@ export const READERS: Readers = {
   }),
   fenceBroker: brokerEpochFields,
   unfenceBroker: brokerEpochFields,
+  reportDiskShortage: (fields) => ({ node: fields.node("node"), ...readDiskShortage(fields) }),
   createTopic: (fields) => ({
     topic: fields.text("topic"),
     topicId: fields.text("topicId", NO_TOPIC_ID),
@@ -243,4 +244,8 @@ function epochFields(fields: Fields) {
     leaderEpoch: fields.integer("leaderEpoch") as LeaderEpoch,
     partitionEpoch: fields.integer("partitionEpoch") as PartitionEpoch,
   };
+}
+
+export function readDiskShortage(fields: Fields): DiskShortage {
+  return { isFull: fields.flag("isFull"), groups: fields.integers("groups") };
 }

@@ -75,6 +75,20 @@ export interface UnfenceBroker {
   readonly brokerEpoch: number;
 }
 
+/** The records that a broker's disk has no space for. */
+export interface DiskShortage {
+  /** True if the broker stores no records at all. */
+  readonly isFull: boolean;
+  /** The Raft groups whose copies the broker has discarded to free space. */
+  readonly groups: readonly number[];
+}
+
+/** A broker's report of its own disk. A report of no shortage clears the previous one. */
+export interface ReportDiskShortage extends DiskShortage {
+  readonly kind: "reportDiskShortage";
+  readonly node: NodeId;
+}
+
 /** Creates a topic. Its partitions get their replicas from later `AssignPartition` commands. */
 export interface CreateTopic {
   readonly kind: "createTopic";
@@ -278,6 +292,7 @@ export type MetadataCommand =
   | RegisterBroker
   | FenceBroker
   | UnfenceBroker
+  | ReportDiskShortage
   | CreateTopic
   | DeleteTopic
   | CreatePartitions

@@ -43,6 +43,7 @@ const KINDS: Record<Exclude<MetadataCommand["kind"], "raiseMetadataVersion">, tr
   registerBroker: true,
   fenceBroker: true,
   unfenceBroker: true,
+  reportDiskShortage: true,
   createTopic: true,
   deleteTopic: true,
   createPartitions: true,

@@ -89,6 +89,9 @@ function writeNode(writer: ByteWriter, node: NodeMetadata): void {
     if (text !== undefined) writeText(writer, text);
   }
   if (node.isReplacing === true) writer.u8(1);
+  const { diskShortage } = node;
+  if (diskShortage !== undefined)
+    writeText(writer, `${diskShortage.isFull} ${diskShortage.groups.join()}`);
 }
 
 /** Omits `uncleanEpoch`, which may be missing on a node restored from an earlier release's snapshot. */

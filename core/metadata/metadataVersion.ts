@@ -18,6 +18,7 @@ type FieldVersions = {
  */
 export const FIELD_VERSIONS: FieldVersions = {
   reassignPartition: { keepsReplicas: 2 },
+  reportDiskShortage: { kind: 2 },
   reportPartitionLeader: { voters: 2, lagging: 2 },
 };
 

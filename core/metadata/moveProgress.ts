@@ -2,14 +2,25 @@ import { formatList } from "../base/format.ts";
 import type { NodeId } from "../base/ids.ts";
 import { inSyncOf, isAlive, isReassigning, targetOf } from "./clusterMetadata.ts";
 import type { ClusterMetadata, PartitionMetadata } from "./clusterMetadata.ts";
+import { blockingDisks, lacksSpace } from "./diskShortage.ts";
 import { canCommit, votersOf } from "./majority.ts";
 import { awaitedReplicas, isPrepared } from "./raftGroup.ts";
 
 /** Completes "The reassignment waits for ..."; null if the partition is not being reassigned. */
 export function awaitedByMove(state: ClusterMetadata, of: PartitionMetadata): string | null {
   if (!isReassigning(of)) return null;
+  const full = blockingDisks(state, of);
+  const cause =
+    full.length > 0 ? ` (full ${full.length > 1 ? "disks" : "disk"}: ${named(full)})` : "";
+  return `${nextAwaited(state, of)}${cause}`;
+}
+
+function named(nodes: readonly NodeId[]): string {
+  return formatList(nodes.map((node) => `n${node}`));
+}
+
+function nextAwaited(state: ClusterMetadata, of: PartitionMetadata): string {
   const isUp = (node: NodeId): boolean => isAlive(state, node);
-  const named = (nodes: readonly NodeId[]): string => formatList(nodes.map((node) => `n${node}`));
   if (of.group === 0 ? !isUp(of.leader) : !canCommit(state, of, isUp)) {
     const electable = of.group === 0 ? of.isr : votersOf(state, of).flat();
     const down = [...new Set(electable)].filter((node) => !isUp(node));
@@ -21,6 +32,9 @@ export function awaitedByMove(state: ClusterMetadata, of: PartitionMetadata): st
   const awaited = required.length > 0 ? required : behind;
   const down = awaited.filter((node) => !isUp(node));
   if (down.length > 0) return `${named(down)} to come online`;
+  const short = awaited.filter((node) => lacksSpace(state, node, of.group));
+  if (short.length > 0)
+    return `space on the full ${short.length > 1 ? "disks" : "disk"} of ${named(short)}`;
   const isAnyLagging = awaited.some((node) => of.lagging?.includes(node));
   if (isPrepared(of) && !isAnyLagging) return "the Raft group to change its voters";
   if (awaited.length > 0) return `${named(awaited)} to catch up`;

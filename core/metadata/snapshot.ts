@@ -17,7 +17,13 @@ import type {
   PartitionMetadata,
   TopicMetadata,
 } from "./clusterMetadata.ts";
-import { readConfig, readGroupHash, readOtherOptions, withStoredConfig } from "./codec.ts";
+import {
+  readConfig,
+  readDiskShortage,
+  readGroupHash,
+  readOtherOptions,
+  withStoredConfig,
+} from "./codec.ts";
 import { Fields, parseJson } from "./jsonFields.ts";
 import type { Problem } from "./jsonFields.ts";
 import { outOfRange } from "./topicOptions.ts";
@@ -206,6 +212,9 @@ function readNode(fields: Fields): NodeMetadata {
     ...fields.optionalText("peerAddress"),
     ...fields.optionalText("diskId"),
     ...fields.optionalFlag("isReplacing"),
+    ...(fields.has("diskShortage") && {
+      diskShortage: readDiskShortage(fields.inner("diskShortage")),
+    }),
   };
 }
 

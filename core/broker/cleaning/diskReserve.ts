@@ -7,8 +7,12 @@ import type { DiskStep, DiskUser } from "../outbox.ts";
 const FILE = "reserved-space";
 /** The reserve grows with the stored data, so that it suits a disk of any size. */
 const SHARE_OF_STORED = 1 / 4;
+/** This part of the reserve is never lent, so that the metadata can still change. */
+const SHARE_FOR_METADATA = 1 / 8;
 const STEP_BYTES_MIN = 4_096;
 const WRITE_BYTES_MAX = 1_048_576;
+/** The file is restored in at least this many writes, so that a failed attempt measures the free space. */
+const RESTORE_WRITES_MIN = 8;
 /** Fixed because it only delays the next attempt after one has failed. */
 const RETRY_US = 1_000_000;
 /** Limits the write rate of repeated attempts to restore a large reserve. */
@@ -37,6 +41,7 @@ export class DiskReserve implements DiskUser {
   /** An earlier process may have left the file behind. */
   #mustRemove = true;
   #nextResizeAtUs = 0;
+  #lendableBytes = 0;
   #inFlight: DiskStep | null = null;
 
   constructor(parts: ReserveParts) {
@@ -52,6 +57,13 @@ export class DiskReserve implements DiskUser {
     }
   }
 
+  /** Grants released space to records that a move cannot do without. Returns false if too little is left. */
+  lend(sizeBytes: number): boolean {
+    if (sizeBytes > this.#lendableBytes) return false;
+    this.#lendableBytes -= sizeBytes;
+    return true;
+  }
+
   nextOperation(): DiskOperation | null {
     if (this.#inFlight !== null) return null;
     this.#inFlight = this.#nextStep();
@@ -62,7 +74,7 @@ export class DiskReserve implements DiskUser {
   complete({ error }: DiskCompletion): null {
     const step = required(this.#inFlight, "no disk operation is in flight");
     this.#inFlight = null;
-    if (error?.kind === "full") this.#release();
+    if (error?.kind === "full") this.#release(this.#sizeBytes ?? 0);
     else if (step.kind === "remove") this.#sizeBytes = null;
     else if (error !== null) this.#discard();
     else this.#grown(step.kind === "append" ? step.bytes.length : 0);
@@ -77,7 +89,9 @@ export class DiskReserve implements DiskUser {
     const missingBytes = this.#targetBytes - (this.#sizeBytes ?? 0);
     if (missingBytes <= 0) return null;
     if (this.#sizeBytes === null) return { kind: "create", file: FILE };
-    const bytes = incompressible(Math.min(missingBytes, WRITE_BYTES_MAX), this.#sizeBytes);
+    const writeCount = this.#parts.wal.isOnReserve ? RESTORE_WRITES_MIN : 1;
+    const stepBytes = Math.min(Math.ceil(this.#targetBytes / writeCount), WRITE_BYTES_MAX);
+    const bytes = incompressible(Math.min(missingBytes, stepBytes), this.#sizeBytes);
     return { kind: "append", file: FILE, bytes, sync: false };
   }
 
@@ -98,8 +112,10 @@ export class DiskReserve implements DiskUser {
     if (wantedBytes >= this.#targetBytes + STEP_BYTES_MIN) this.#targetBytes = wantedBytes;
   }
 
-  #release(): void {
+  /** `freeBytes` is the space that the file has just shown to be available. Others may take any that it frees otherwise. */
+  #release(freeBytes = 0): void {
     const { clock, wal } = this.#parts;
+    this.#lendableBytes = Math.max(0, freeBytes - this.#targetBytes * SHARE_FOR_METADATA);
     this.#nextResizeAtUs = clock.nowUs + RETRY_US + this.#targetBytes / RETRY_BYTES_PER_US;
     this.#discard();
     wal.isOnReserve = true;

@@ -144,6 +144,11 @@ export class LogCleaning implements DiskUser {
     }
   }
 
+  /** See `DiskReserve.lend`. */
+  lendReserve(sizeBytes: number): boolean {
+    return this.#reserve?.lend(sizeBytes) ?? false;
+  }
+
   checkNow(): void {
     this.#producers.makeDue();
     this.#nextCheckAtUs = this.#context.clock.nowUs;

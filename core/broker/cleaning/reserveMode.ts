@@ -1,3 +1,5 @@
+import { blockingDisks, isReported } from "../../metadata/diskShortage.ts";
+import { metadataVersionOf } from "../../metadata/metadataVersion.ts";
 import { Proposer } from "../consensus/proposer.ts";
 import { leadBy } from "../controller/elector.ts";
 import { leaderProposed } from "../event.ts";
@@ -35,21 +37,37 @@ export class ReserveMode {
   }
 
   tick(): void {
-    const { clock, wal, partitions, raftPartitions } = this.#context;
+    const { clock, wal, state, partitions, raftPartitions } = this.#context;
+    this.#report();
     this.#sinceUs = wal.isOnReserve ? (this.#sinceUs ?? clock.nowUs) : null;
     if (this.#sinceUs === null || wal.isFull) return;
     for (const led of partitions.led.values()) this.#handOver(led, this.#sinceUs);
     if (clock.nowUs >= this.#nextTransferAtUs) {
       this.#nextTransferAtUs = clock.nowUs + RAFT_TRANSFER_INTERVAL_US;
-      raftPartitions.transferLeadership();
+      // No successor could commit either, and a transfer would interrupt the move that frees the group.
+      raftPartitions.transferLeadership((of) => blockingDisks(state.metadata, of).length === 0);
     }
-    for (const { state, snapshots, loop } of raftPartitions.groups.values()) {
+    for (const {
+      state: { log },
+      snapshots,
+      loop,
+    } of raftPartitions.groups.values()) {
       // With nothing left to flush, a snapshot is small and lets the group release its WAL records.
-      if (state.log.flushableBytes === 0 && loop.storage.keptBytes > 0) snapshots.take();
+      if (log.flushableBytes === 0 && loop.storage.keptBytes > 0) snapshots.take();
     }
     for (const log of partitions.logs.values()) {
       if (this.#replacer.isIdle) this.#dropDeletedRecords(log);
     }
+  }
+
+  /** Keeps the metadata informed, so that leaders and operators know why replication has stopped. */
+  #report(): void {
+    const { config, wal, state, raftPartitions } = this.#context;
+    const { metadata } = state;
+    const shortage = { isFull: wal.isOnReserve, groups: raftPartitions.groupsWithoutSpace };
+    if (metadataVersionOf(metadata) < 2 || isReported(metadata, config.id, shortage)) return;
+    const command = { kind: "reportDiskShortage", node: config.id, ...shortage } as const;
+    this.#proposer.propose("disk", command, metadata.nodes.get(config.id));
   }
 
   /** Hands leadership to an ISR member that is still fetching, which shows that it has space. */

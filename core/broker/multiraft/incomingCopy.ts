@@ -7,6 +7,9 @@ import { batchesOf } from "./logSnapshot.ts";
 
 export type CopyFlusher = Pick<SegmentFlusher, "flushNow" | "discardIncoming" | "remove">;
 
+/** Fixed because they only delay the next attempt after one has filled the disk. */
+const BACKOFF_US = { first: 5_000_000, longest: 60_000_000 };
+
 /**
  * Receives the records that a member lacks before it can install its leader's snapshot.
  *
@@ -20,6 +23,12 @@ export class IncomingCopy {
   readonly #log: ReplicaLog;
   readonly #flusher: CopyFlusher;
   #last = { term: 0, correlationId: 0, removalId: 0 };
+  /** The last attempt that filled the disk; null if there is none. */
+  #failure: {
+    readonly endOffset: Offset;
+    readonly atUs: number;
+    readonly backoffUs: number;
+  } | null = null;
 
   constructor(log: ReplicaLog, flusher: CopyFlusher) {
     this.#log = log;
@@ -51,8 +60,8 @@ export class IncomingCopy {
   }
 
   #restart({ firstOffset, tombstonesEnd, endOffset }: CopyRecordsRequest): void {
-    this.discard();
     const log = this.#log;
+    this.#flusher.discardIncoming(log);
     const end = log.logEndOffset;
     const continuesLog = end >= firstOffset && (end >= tombstonesEnd || end === FIRST_OFFSET);
     if (continuesLog && end >= endOffset) return;
@@ -78,7 +87,27 @@ export class IncomingCopy {
 
   /** Called before the log changes, because the copy would no longer fit it. */
   discard(): void {
+    this.#failure = null;
     this.#flusher.discardIncoming(this.#log);
+  }
+
+  /** Frees the space of the copy, which retention cannot. The next attempt might fill the disk again, so it waits. */
+  backOff(nowUs: number): void {
+    const { incoming } = this.#log;
+    if (incoming === null) return;
+    const doubledUs = 2 * (this.#failure?.backoffUs ?? 0) || BACKOFF_US.first;
+    const backoffUs = Math.min(doubledUs, BACKOFF_US.longest);
+    this.#failure = { endOffset: incoming.logEndOffset, atUs: nowUs, backoffUs };
+    this.#flusher.discardIncoming(this.#log);
+  }
+
+  isBackingOff(nowUs: number): boolean {
+    return this.#failure !== null && nowUs < this.#failure.atUs + this.#failure.backoffUs;
+  }
+
+  /** True from an attempt that has filled the disk until another one gets further. */
+  get lacksSpace(): boolean {
+    return (this.#log.incoming?.logEndOffset ?? 0) <= (this.#failure?.endOffset ?? -1);
   }
 
   /** Restores the log from the member's own snapshot at startup, which must not discard a recovered copy. */
@@ -110,6 +139,7 @@ export class IncomingCopy {
     log.producers.restore(incoming.producers.batches);
     log.isSegmentOver = false;
     log.incoming = null;
+    this.#failure = null;
   }
 }
 

@@ -1,5 +1,7 @@
 import { NO_BYTES } from "../../base/bytes.ts";
 import type { NodeId, Offset, Term } from "../../base/ids.ts";
+import { lacksSpace } from "../../metadata/diskShortage.ts";
+import type { ClusterMetadata } from "../../metadata/index.ts";
 import type { Message } from "../../raft/index.ts";
 import type { CopyRecordsResponse } from "../../wire/index.ts";
 import { nodeOfMember } from "../consensus/memberId.ts";
@@ -16,6 +18,7 @@ const PIECES_MAX = 2;
 interface Parts extends Pick<BrokerContext, "config" | "clock" | "out"> {
   readonly reader: Pick<SegmentReader, "request">;
   readonly throttle: Throttle;
+  readonly metadata: () => ClusterMetadata;
 }
 
 interface Copy {
@@ -135,11 +138,14 @@ export class OutgoingCopies {
   /** Advances each copy until it has to wait for the disk, for its member or for its turn. */
   run(): void {
     if (this.#copies.size === 0) return;
-    const { clock, config } = this.#parts;
+    const { clock, config, metadata } = this.#parts;
     const overdueUs = clock.nowUs - roundTripTimeoutUs(config);
     const pieces = new Map<NodeId, number>();
-    const count = ({ to, state }: Copy): void => {
-      const hasPiece = state.kind === "reading" || (state.kind === "sent" && state.isPiece);
+    const count = ({ log, to, state }: Copy): void => {
+      // A member that backs off drops its piece, which must not hold up the copies that fit.
+      const isUnderWay =
+        state.kind === "sent" && state.isPiece && !lacksSpace(metadata(), to, log.group);
+      const hasPiece = state.kind === "reading" || isUnderWay;
       if (hasPiece) pieces.set(to, (pieces.get(to) ?? 0) + 1);
     };
     for (const [key, copy] of this.#copies) {

@@ -8,8 +8,10 @@ import type {
   PartitionMetadata,
 } from "../../metadata/clusterMetadata.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
+import { blockingDisks } from "../../metadata/diskShortage.ts";
 import { foundersOf, joinsOf, mayVoteAlone } from "../../metadata/raftGroup.ts";
 import type { Message } from "../../raft/index.ts";
+import { entriesSizeBytes } from "../../raft/log/entrySize.ts";
 import { RawNode } from "../../raft/rawNode.ts";
 import type { WalWriter } from "../../wal/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
@@ -57,6 +59,8 @@ interface RaftPartitionsParts {
   readonly reader: Pick<SegmentReader, "request">;
   readonly flusher: CopyFlusher;
   readonly throttle: Throttle;
+  /** See `DiskReserve.lend`. */
+  readonly lendReserve: (sizeBytes: number) => boolean;
   /** The generation of this node's disk. */
   readonly generation: number;
   /** The metadata that this node has applied. */
@@ -290,15 +294,14 @@ export class RaftPartitions {
   tick(): void {
     this.#updateFromMetadata();
     for (const replica of this.#delayed.values()) this.changed(...replica);
-    const { config } = this.#parts;
+    const { config, clock, wal } = this.#parts;
     for (const group of this.#groups.values()) {
       const { loop, raft } = group;
       group.snapshots.tick();
       group.memberSnapshots.tick(replicationTimeoutUs(config) / config.tickUs);
       group.releaseSegments();
       group.reads?.run();
-      // Retention cannot free the space of a copy.
-      if (this.#parts.wal.isOnReserve && !group.isRestoring) group.state.copy?.discard();
+      if (wal.isOnReserve && !group.isRestoring) group.state.copy?.backOff(clock.nowUs);
       if (config.controls?.manualGroups?.has(group.group) !== true) {
         loop.tick();
         if (group.campaignTicks > 0) this.#campaignAgain(group);
@@ -337,7 +340,7 @@ export class RaftPartitions {
     // This snapshot could refer to segments that the restore in progress will remove. The leader will resend
     // it.
     if (peerMessage.message.snapshot !== null && group.isRestoring) return;
-    if (this.#parts.wal.isOnReserve && hasRecords(peerMessage.message)) return;
+    if (this.#parts.wal.isOnReserve && !this.#fitsReserve(group, peerMessage.message)) return;
     const isApplying = group.state.appliedIndex < group.raft.commit;
     const message = group.memberSnapshots.received(peerMessage.message, isApplying);
     if (message === null) return;
@@ -347,12 +350,38 @@ export class RaftPartitions {
     this.#touched(group);
   }
 
+  /**
+   * A full disk still stores membership changes, because a move is the way off it. If the move needs this
+   * voter, the disk also stores the records that precede them, while the leader adds no more.
+   */
+  #fitsReserve({ raft, metadata: of }: PartitionGroup, message: Message): boolean {
+    if (!hasRecords(message)) return true;
+    const { metadata, config, lendReserve } = this.#parts;
+    const isNeeded = isReassigning(of) && blockingDisks(metadata(), of).includes(config.id);
+    if (!isNeeded || message.snapshot !== null) return false;
+    // Raft rejects entries that do not continue the log.
+    if (raft.termAt(message.index) !== message.logTerm) return true;
+    const added = message.entries.filter(({ index, term }) => raft.termAt(index) !== term);
+    return lendReserve(entriesSizeBytes(added));
+  }
+
+  /** The groups whose copies do not fit on this node's disk. */
+  get groupsWithoutSpace(): number[] {
+    const groups: number[] = [];
+    for (const { group, state } of this.#groups.values()) {
+      if (state.copy?.lacksSpace === true) groups.push(group);
+    }
+    return groups;
+  }
+
   /** Handles a piece of the records that precede a snapshot. The leader retries if there is no response. */
   receivePiece(origin: PeerOrigin, request: CopyRecordsRequest): void {
     const group = this.#byNumber.get(request.group);
     if (group?.raft.term !== request.term || group.isRestoring || this.#parts.wal.isOnReserve)
       return;
-    if (group.state.copy?.receive(request, origin.correlationId) !== true) return;
+    const { copy } = group.state;
+    if (copy === null || copy.isBackingOff(this.#parts.clock.nowUs)) return;
+    if (!copy.receive(request, origin.correlationId)) return;
     this.#receiving.set(group, origin);
     this.#acknowledgePieces();
   }
@@ -368,10 +397,10 @@ export class RaftPartitions {
     }
   }
 
-  /** Transfers leadership of all groups to other members, for example when this node's disk is full. */
-  transferLeadership(): void {
+  /** Transfers leadership to other members, by default of all groups, for example when this node's disk is full. */
+  transferLeadership(isSelected: (of: PartitionMetadata) => boolean = () => true): void {
     for (const group of this.#groups.values()) {
-      if (group.raft.role !== "leader") continue;
+      if (group.raft.role !== "leader" || !isSelected(group.metadata)) continue;
       group.loop.transferLeadership();
       this.#touched(group);
     }
@@ -428,10 +457,21 @@ export class RaftPartitions {
   propose(key: PartitionKey, records: Uint8Array): RaftProposal | ErrorCode {
     const group = this.#groups.get(key);
     if (group === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    if (this.#isBlockedByFullDisks(group)) return ErrorCode.KAFKA_STORAGE_ERROR;
     const proposal = group.propose(records);
     if (typeof proposal !== "number") this.#observer?.proposed(group);
     this.#touched(group);
     return proposal;
+  }
+
+  /**
+   * Records that cannot be committed would have to fit the voters' reserves before a move could pass them.
+   * Outside a move one may wait, so that an outdated report cannot stop a group that has space again.
+   */
+  #isBlockedByFullDisks({ raft, metadata: of }: PartitionGroup): boolean {
+    if (raft.role !== "leader" || (!isReassigning(of) && raft.lastIndex === raft.commit))
+      return false;
+    return blockingDisks(this.#parts.metadata(), of).length > 0;
   }
 
   /** If this node leads the partition, proposes to expire the producers whose last batch is before `end`. */
@@ -542,5 +582,7 @@ function withCommit(message: Message, { raft, confState }: ReadyLoop): Message {
 }
 
 function hasRecords({ snapshot, entries }: Message): boolean {
-  return snapshot !== null || entries.some(({ data }) => data.length > 0);
+  return (
+    snapshot !== null || entries.some(({ type, data }) => type === "EntryNormal" && data.length > 0)
+  );
 }

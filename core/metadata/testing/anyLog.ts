@@ -103,6 +103,12 @@ export const anyCommand: fc.Arbitrary<MetadataCommand> = fc.oneof(
     node: anyNode,
     brokerEpoch: count,
   }),
+  weighted(1, {
+    kind: fc.constant("reportDiskShortage" as const),
+    node: anyNode,
+    isFull: fc.boolean(),
+    groups: fc.array(count, { maxLength: 2 }),
+  }),
   weighted(3, newTopic),
   weighted(1, { ...newTopic, otherOptions: fc.constant(OTHERS[1]!.otherOptions) }),
   weighted(1, { ...newTopic, groupHash: fc.constant("absolute" as const) }),
@@ -274,6 +280,7 @@ export function asSeenIn(state: ClusterMetadata, command: MetadataCommand): Meta
     }
     case "alterConfigs":
     case "raiseMetadataVersion":
+    case "reportDiskShortage":
       return command;
     case "allocateProducerIds":
       return { ...command, firstProducerId: state.nextProducerId };

@@ -120,7 +120,7 @@ const TRANSITIONS = [
   "member removeNode removed",
   "joining removeNode removed",
   "removed admitNode joining",
-  ...["registerBroker", "fenceBroker", "unfenceBroker"].flatMap((kind) => [
+  ...["registerBroker", "fenceBroker", "unfenceBroker", "reportDiskShortage"].flatMap((kind) => [
     `member ${kind} member`,
     `joining ${kind} joining`,
   ]),

@@ -95,6 +95,7 @@ const WORDS: Readonly<Record<EntryCommand["kind"], string>> = {
   registerBroker: "broker",
   fenceBroker: "fence",
   unfenceBroker: "unfence",
+  reportDiskShortage: "disk",
   createTopic: "topic",
   deleteTopic: "delete",
   createPartitions: "more",
@@ -133,6 +134,10 @@ export function commandText(command: EntryCommand): RichText {
       return say`${nodeNoun(command.node)} is fenced`;
     case "unfenceBroker":
       return say`${nodeNoun(command.node)} is unfenced`;
+    case "reportDiskShortage":
+      return command.isFull || command.groups.length > 0
+        ? say`${nodeNoun(command.node)} lacks disk space`
+        : say`${nodeNoun(command.node)} has disk space again`;
     case "createTopic":
       return say`topic ${command.topic}, ${count(command.partitionCount, "partition", "partitions")}`;
     case "deleteTopic":

@@ -85,6 +85,7 @@ export class PartitionNode implements TestNode {
       isRegistered: () => true,
       reader: this.#reader,
       flusher: this.#flusher,
+      lendReserve: () => false,
       throttle: new Throttle({ config, clock: cluster, metadata: () => cluster.metadata }),
       config,
       clock: cluster,

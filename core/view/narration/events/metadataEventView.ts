@@ -71,6 +71,7 @@ export function commandAppliedView(
     case "allocateProducerIds":
     case "alterConfigs":
     case "raiseMetadataVersion":
+    case "reportDiskShortage":
       return null;
   }
 }
