@@ -12,6 +12,8 @@ const EXPECTED = [
   /^run: .*: (traceHash|bare|commit): was /,
   // The scenario's producer now stops earlier, because brokers handle its requests concurrently.
   /^run: scenario five-in-trouble: acknowledged: was 172, is 170$/,
+  // The index counts the broker's own entries, which now include `raiseMetadataVersion`.
+  /^broker: admin\.0\.result\.facts\.applied index\.value: was 5, is 6$/,
 ];
 
 const [, , baseline, folder] = process.argv;
