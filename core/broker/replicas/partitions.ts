@@ -186,7 +186,8 @@ export class Partitions {
 
   /** Whether an earlier incarnation of this broker may have applied the entry at `index`. */
   isFromEarlierIncarnation(index: Index): boolean {
-    return !this.#isCaughtUp || index <= this.#recoveredIndex;
+    // A new disk replays the entries that its predecessor applied.
+    return !this.#isCaughtUp || index <= this.#recoveredIndex || !this.#canVote();
   }
 
   /**
