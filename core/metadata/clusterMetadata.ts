@@ -257,10 +257,18 @@ export function isAlive(state: ClusterMetadata, node: NodeId): boolean {
   return isMember(state, node) && state.nodes.get(node)?.isFenced === false;
 }
 
-/** The replicas that count as in sync: the ISR or, in "raft" mode, the live voters that keep up. */
+/** The replicas that count as in sync: the ISR or, in "raft" mode, the live voters that can store the next record. */
 export function inSyncOf(state: ClusterMetadata, of: PartitionMetadata): readonly NodeId[] {
   const { group, isr, lagging = [] } = of;
-  return group === 0 ? isr : isr.filter((node) => isAlive(state, node) && !lagging.includes(node));
+  if (group === 0) return isr;
+  return isr.filter(
+    (node) => isAlive(state, node) && !lagging.includes(node) && !hasFullDisk(state, node),
+  );
+}
+
+/** Whether a node has reported that it stores no records. */
+export function hasFullDisk({ nodes }: ClusterMetadata, node: NodeId): boolean {
+  return nodes.get(node)?.diskShortage?.isFull === true;
 }
 
 /** Returns the IDs of all members in ascending order. */

@@ -18,6 +18,7 @@ import type {
   TopicOption,
 } from "../../metadata/index.ts";
 import type { ConfState } from "../../raft/index.ts";
+import { hasFullDisk } from "../../metadata/clusterMetadata.ts";
 import { otherEntries } from "../../metadata/otherOptions.ts";
 import { canCommit, majorityOf, votersOf } from "../../metadata/majority.ts";
 import { awaitedByMove } from "../../metadata/moveProgress.ts";
@@ -133,15 +134,18 @@ function health({ metadata, controller, confState, behind }: KnownCluster): Chan
   const rows: (readonly [string, string])[] = [];
   if (controller === NO_NODE) rows.push(["no controller", "cluster"]);
   if (behind !== undefined) rows.push(["not caught up", nodeNameOrNone(behind)]);
-  for (const condition of ["offline", "under min ISR", "under-replicated"] as const) {
-    for (const [key, of] of metadata.partitions) {
-      if (conditionOf(metadata, of) === condition) rows.push([condition, key]);
-    }
-  }
+  const conditions = [...metadata.partitions].map(
+    ([key, of]) => [conditionOf(metadata, of), key] as const,
+  );
+  const having = (wanted: Condition): typeof conditions =>
+    conditions.filter(([condition]) => condition === wanted);
+  const unwritable = [...having("offline"), ...having("under min ISR")];
+  for (const row of [...unwritable, ...having("under-replicated")]) rows.push(row);
   for (const { node, state, isFenced } of metadata.nodes.values()) {
     if (state === "removed" && !isNeeded(node, metadata, confState)) continue;
     if (state !== "member") rows.push([state, nodeNameOrNone(node)]);
     else if (isFenced) rows.push(["fenced", nodeNameOrNone(node)]);
+    else if (hasFullDisk(metadata, node)) rows.push(["disk full", nodeNameOrNone(node)]);
   }
   for (const { topic, partitionCount } of metadata.topics.values()) {
     for (let partition = 0; partition < partitionCount; partition++) {
@@ -149,7 +153,7 @@ function health({ metadata, controller, confState, behind }: KnownCluster): Chan
       if (!metadata.partitions.has(key)) rows.push(["no replicas yet", key]);
     }
   }
-  const rejectsWrites = rows.some(([what]) => /^(no controller|offline|under min)/.test(what));
+  const rejectsWrites = controller === NO_NODE || unwritable.length > 0;
   const verdict = rows.length === 0 ? "healthy" : rejectsWrites ? "critical" : "degraded";
   return done([{ name: "health", value: verdict }], ["problem", "where"], rows);
 }
@@ -292,7 +296,8 @@ function ofTopic({ partitions }: ClusterMetadata, topic: string | null): Partiti
 }
 
 function conditionOf(metadata: ClusterMetadata, of: PartitionMetadata): Condition {
-  const inSync = inSyncOf(metadata, of);
+  // An idle ISR keeps a replica whose disk is full.
+  const inSync = inSyncOf(metadata, of).filter((node) => !hasFullDisk(metadata, node));
   if (of.group === 0) {
     if (of.leader === NO_NODE) return "offline";
     if (inSync.length < minIsrOf(metadata, of)) return "under min ISR";

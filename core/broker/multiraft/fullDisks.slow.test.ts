@@ -3,6 +3,7 @@ import { nodeId } from "../../base/ids.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import { MovingTopics } from "../testing/movingTopics.ts";
+import { adminResult } from "../testing/testCluster.ts";
 
 /** Every batch needs an append of its own. */
 const SMALL = {
@@ -152,4 +153,31 @@ describe("a copy to a disk that is too small", () => {
     cluster.reassign("small", [4]);
     expect(cluster.secondsToMove(["small"])).toBeLessThan(5);
   });
+});
+
+test("a move does not make a full disk necessary, although it stores membership changes", () => {
+  const cluster = placed();
+  fill(cluster, [2]);
+  cluster.reassign("a", [1, 2]);
+  cluster.run(3_000_000);
+  expectFull(cluster, [2]);
+  expect(cluster.awaited("a")).toBe("space on the full disk of n2");
+  expect(cluster.write("a")).toBe(ErrorCode.NONE);
+});
+
+test.each([
+  { mode: "raft", full: [2], state: "under-replicated" },
+  { mode: "raft", full: [2, 3], state: "under min ISR" },
+  { mode: "isr", full: [2], state: "under-replicated" },
+])("an idle $mode partition with $full full is $state", ({ mode, full, state }) => {
+  const cluster = new MovingTopics(6, { ...SMALL, replicaLagTimeMaxUs: 60_000_000 });
+  cluster.place("a", mode, [1, 2, 3], 200);
+  fill(cluster, full);
+  cluster.run(3_000_000);
+  expectFull(cluster, full);
+  const pending = cluster.administer(cluster.controller.id, { kind: "health" });
+  cluster.runUntil(() => pending.response !== null);
+  const { rows } = adminResult(pending).result!;
+  expect(rows).toContainEqual([state, "a-0"]);
+  expect(rows).toContainEqual(["disk full", "n2"]);
 });

@@ -5,6 +5,7 @@
 import type { Index, NodeId } from "../../base/ids.ts";
 import { isAlive, isReassigning, originOf, targetOf } from "../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
+import { blockingDisks, lacksSpace } from "../../metadata/diskShortage.ts";
 import { majorityOf } from "../../metadata/majority.ts";
 import { awaitedReplicas, isPrepared, joinsOf } from "../../metadata/raftGroup.ts";
 import type { ConfChangeSingle, RaftStatus } from "../../raft/index.ts";
@@ -141,10 +142,14 @@ function isReady(state: LeaderState, node: NodeId): boolean {
 }
 
 /** Whether a member would not delay commits as a voter (thesis 4.2.1), and has the last change or probe. */
-function keepsUp({ status, recentCommit }: LeaderState, member: NodeId): boolean {
+function keepsUp(state: LeaderState, member: NodeId): boolean {
+  const { metadata, partition, status, recentCommit } = state;
+  // A full disk stores a probe too. It may count only if full disks have already stopped the group.
+  const isFull = lacksSpace(metadata, nodeOfMember(member), partition.group);
+  if (isFull && blockingDisks(metadata, partition).length === 0) return false;
   const index = Math.max(recentCommit, status.pendingConfIndex);
   return status.progress.some(
-    ({ id, match, state }) => id === member && state === "replicate" && match >= index,
+    (one) => one.id === member && one.state === "replicate" && one.match >= index,
   );
 }
 
