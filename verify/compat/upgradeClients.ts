@@ -103,13 +103,13 @@ export class UpgradeClients {
   /** Returns the committed values. */
   async #transact(producer: Producer, name: string, isAborted: boolean): Promise<string[]> {
     const transaction = await producer.transaction();
-    const valueAt = ({ topic, partition }: Place): string => `${name} in ${topic}-${partition}`;
-    const topicMessages = this.#places.map((place) => ({
-      topic: place.topic,
-      messages: [{ partition: place.partition, value: valueAt(place) }],
-    }));
-    await transaction.sendBatch({ topicMessages });
-    const values = this.#places.map(valueAt);
+    const values: string[] = [];
+    // One partition at a time, because KafkaJS drops a record whose new leader has already responded to the batch.
+    for (const { topic, partition } of this.#places) {
+      const value = `${name} in ${topic}-${partition}`;
+      values.push(value);
+      await transaction.send({ topic, messages: [{ partition, value }] });
+    }
     if (isAborted) this.#aborted.push(...values);
     await (isAborted ? transaction.abort() : transaction.commit());
     return isAborted ? [] : values;
