@@ -143,6 +143,21 @@ describe("a copy to a disk that is too small", () => {
     expect(cluster.controller.metadata.nodes.get(nodeId(4))).not.toHaveProperty("diskShortage");
   });
 
+  test("resumes within seconds on a voter that the group needs", () => {
+    const cluster = new MovingTopics(5, SMALL);
+    cluster.place("a", "raft", [1, 2, 3], 0);
+    cluster.kill(3);
+    cluster.run(5_000_000);
+    for (let left = 300; left > 0; left--) cluster.write("a");
+    cluster.disk(3).roomBytes = 150_000;
+    cluster.restart(3);
+    cluster.run(50_000_000);
+    cluster.kill(2);
+    cluster.disk(3).roomBytes = Infinity;
+    cluster.run(10_000_000);
+    expect(cluster.write("a")).toBe(ErrorCode.NONE);
+  });
+
   test("does not hold up the copies that fit", () => {
     const cluster = new MovingTopics(4, SMALL);
     for (const topic of ["a", "b"]) cluster.place(topic, "raft", [1], 200);

@@ -95,14 +95,21 @@ export class IncomingCopy {
   backOff(nowUs: number): void {
     const { incoming } = this.#log;
     if (incoming === null) return;
-    const doubledUs = 2 * (this.#failure?.backoffUs ?? 0) || BACKOFF_US.first;
+    const doubledUs = 2 * this.backoffUs || BACKOFF_US.first;
     const backoffUs = Math.min(doubledUs, BACKOFF_US.longest);
     this.#failure = { endOffset: incoming.logEndOffset, atUs: nowUs, backoffUs };
     this.#flusher.discardIncoming(this.#log);
   }
 
-  isBackingOff(nowUs: number): boolean {
-    return this.#failure !== null && nowUs < this.#failure.atUs + this.#failure.backoffUs;
+  /** The pause after the last attempt; 0 unless that one has filled the disk. */
+  get backoffUs(): number {
+    return this.#failure?.backoffUs ?? 0;
+  }
+
+  /** `isUrgent` keeps the pause short, for a member without which its group cannot commit. */
+  isBackingOff(nowUs: number, isUrgent: boolean): boolean {
+    const pauseUs = isUrgent ? BACKOFF_US.first : this.backoffUs;
+    return this.#failure !== null && nowUs < this.#failure.atUs + pauseUs;
   }
 
   /** True from an attempt that has filled the disk until another one gets further. */

@@ -1,14 +1,15 @@
 import { assert } from "../../base/assert.ts";
 import { leaderEpoch, NO_NODE } from "../../base/ids.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
-import { isReassigning, partitionKey } from "../../metadata/clusterMetadata.ts";
+import { isAlive, isReassigning, partitionKey } from "../../metadata/clusterMetadata.ts";
 import type {
   ClusterMetadata,
   PartitionKey,
   PartitionMetadata,
 } from "../../metadata/clusterMetadata.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
-import { blockingDisks } from "../../metadata/diskShortage.ts";
+import { blockingDisks, lacksSpace } from "../../metadata/diskShortage.ts";
+import { canCommit } from "../../metadata/majority.ts";
 import { foundersOf, joinsOf, mayVoteAlone } from "../../metadata/raftGroup.ts";
 import type { Message } from "../../raft/index.ts";
 import { entriesSizeBytes } from "../../raft/log/entrySize.ts";
@@ -380,10 +381,18 @@ export class RaftPartitions {
     if (group?.raft.term !== request.term || group.isRestoring || this.#parts.wal.isOnReserve)
       return;
     const { copy } = group.state;
-    if (copy === null || copy.isBackingOff(this.#parts.clock.nowUs)) return;
+    if (copy === null || copy.isBackingOff(this.#parts.clock.nowUs, this.#isNeeded(group))) return;
     if (!copy.receive(request, origin.correlationId)) return;
     this.#receiving.set(group, origin);
     this.#acknowledgePieces();
+  }
+
+  #isNeeded({ group, metadata: of }: PartitionGroup): boolean {
+    const metadata = this.#parts.metadata();
+    const { id } = this.#parts.config;
+    const isOther = (node: NodeId): boolean =>
+      node !== id && isAlive(metadata, node) && !lacksSpace(metadata, node, group);
+    return of.isr.includes(id) && !canCommit(metadata, of, isOther);
   }
 
   #acknowledgePieces(): void {

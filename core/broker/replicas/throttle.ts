@@ -144,11 +144,20 @@ export class Throttle {
   }
 
   #lowerRate(log: ReplicaLog, to: NodeId): number {
-    const metadata = this.#parts.metadata();
-    if (metadata.dynamicConfigs === undefined) return Infinity;
-    const own = rateOf(metadata, "leader", log, this.#parts.config.id);
-    return Math.min(own, rateOf(metadata, "follower", log, to));
+    return throttledRate(this.#parts.metadata(), log, this.#parts.config.id, to);
   }
+}
+
+/** The lower of the rates that apply while a follower is out of sync, in bytes per second; Infinity if none does. */
+export function throttledRate(
+  metadata: ClusterMetadata,
+  place: Place,
+  leader: NodeId,
+  follower: NodeId,
+): number {
+  if (metadata.dynamicConfigs === undefined) return Infinity;
+  const sent = rateOf(metadata, "leader", place, leader);
+  return Math.min(sent, rateOf(metadata, "follower", place, follower));
 }
 
 const keyOf = ({ key }: ReplicaLog, to: NodeId): string => `${key} ${to}`;

@@ -1,6 +1,7 @@
 /** Checks a broker's responses to the fetches of followers and consumers against its logs. */
 import { nodeName } from "../../../base/format.ts";
 import type { Broker, ReplicaLog } from "../../../broker/index.ts";
+import { throttledRate } from "../../../broker/replicas/throttle.ts";
 import { NO_TOPIC_ID, partitionKey, topicOfId } from "../../../metadata/index.ts";
 import type { PartitionKey } from "../../../metadata/index.ts";
 import { ErrorCode, errorName } from "../../../wire/index.ts";
@@ -36,8 +37,12 @@ export function fetchArrived(
 export function readableBytes(broker: Broker, request: FetchRequest, one: FetchPartition): number {
   const log = logOf(broker, one);
   if (log === undefined || one.fetchOffset < log.logStartOffset) return 0;
+  const { replicaId } = request;
+  const isOutOfSync =
+    replicaId !== -1 && broker.led.get(log.key)?.isInMaximalIsr(replicaId) === false;
+  if (isOutOfSync && throttledRate(broker.metadata, log, broker.id, replicaId) < Infinity) return 0;
   const visibleEnd = request.isolationLevel === 1 ? log.lastStableOffset : log.highWatermark;
-  const end = request.replicaId < 0 ? visibleEnd : log.durableEndOffset;
+  const end = replicaId < 0 ? visibleEnd : log.durableEndOffset;
   return one.fetchOffset < end ? log.bytesBetween(one.fetchOffset, end) : 0;
 }
 

@@ -2,7 +2,8 @@ import { nodeName } from "../../../base/format.ts";
 import type { Offset } from "../../../base/ids.ts";
 import type { Broker, ReplicaLog } from "../../../broker/index.ts";
 import { partitionKey, withTopicNames } from "../../../metadata/clusterMetadata.ts";
-import type { PartitionKey } from "../../../metadata/index.ts";
+import { blockingDisks } from "../../../metadata/diskShortage.ts";
+import type { ClusterMetadata, PartitionKey } from "../../../metadata/index.ts";
 import { decodeRecordBatch, ErrorCode, errorName, readBatchHeader } from "../../../wire/index.ts";
 import type { BatchHeader, ProducePartition, ProduceRequest } from "../../../wire/index.ts";
 import type {
@@ -113,6 +114,10 @@ function judgeBatch(
   const header = one.records && readBatchHeader(one.records);
   if (log === undefined || header === null) return null;
   const led = broker.led.get(key);
+  const isBlocked = (state: ClusterMetadata): boolean => {
+    const of = state.partitions.get(key);
+    return of !== undefined && blockingDisks(state, of).length > 0;
+  };
   if (isTransactional(header)) return led ? judgeTransactional(broker, log, header) : null;
   const group = broker.raftPartitions?.groups.get(key);
   const isLeader = group?.isReadable
@@ -153,7 +158,10 @@ function judgeBatch(
       (errorCode === ErrorCode.NOT_ENOUGH_REPLICAS && !isUnderMinIsr && !mayBeAhead) ||
       (errorCode === ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND &&
         (acks === 1 || broker.metadata === metadata)) ||
-      (errorCode === ErrorCode.KAFKA_STORAGE_ERROR && !isDiskFull) ||
+      (errorCode === ErrorCode.KAFKA_STORAGE_ERROR &&
+        !isDiskFull &&
+        !isBlocked(metadata) &&
+        !isBlocked(broker.metadata)) ||
       (errorCode === ErrorCode.LEADER_NOT_AVAILABLE && led !== undefined) ||
       (errorCode === ErrorCode.REQUEST_TIMED_OUT &&
         waitedUs < timeoutMs * 1_000 &&

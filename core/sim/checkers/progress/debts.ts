@@ -27,6 +27,7 @@ import {
   STABLE_OFFSET_ADVANCES,
   WRITES_ACKNOWLEDGED,
 } from "../rules.ts";
+import { throttledRate } from "../../../broker/replicas/throttle.ts";
 import { replicationTimeoutUs } from "../../../broker/timeouts.ts";
 import { isEnding } from "../../../broker/transactions/transitions.ts";
 
@@ -40,7 +41,10 @@ export interface Debt extends Breach {
 
 interface Member {
   readonly raft: RawNode;
-  readonly state: { readonly appliedIndex: number };
+  readonly state: {
+    readonly appliedIndex: number;
+    readonly copy?: { readonly backoffUs: number } | null;
+  };
 }
 
 /** More WAL segments than this mean that snapshots do not release them. */
@@ -99,7 +103,10 @@ export class Debts {
         ({ id, generation }) =>
           partition.replicas.includes(id) &&
           isMember(metadata, id) &&
-          metadata.nodes.get(id)!.generation === generation,
+          metadata.nodes.get(id)!.generation === generation &&
+          // A throttle may pause a copy for any time.
+          (partition.isr.includes(id) ||
+            throttledRate(metadata, partition, partition.leader, id) === Infinity),
       );
       if (partition.group === 0) this.#addIsrPartition(key, partition, replicas);
       else this.#addRaftPartition(key, partition, replicas);
@@ -172,7 +179,12 @@ export class Debts {
           partition,
           position: partition === undefined ? at : undefined,
         };
-        const debt = { rule: ENTRIES_APPLIED, text, ...site, graceUs: this.#rollingUs(node) };
+        const debt = {
+          rule: ENTRIES_APPLIED,
+          text,
+          ...site,
+          graceUs: this.#rollingUs(node) + (state.copy?.backoffUs ?? 0),
+        };
         this.all[raft === leader ? "unshift" : "push"](debt);
       }
     }

@@ -4,6 +4,7 @@ import { hasCheckQuorum } from "../../../broker/config.ts";
 import type { Broker, BrokerInput, BrokerOutput, PeerMessage } from "../../../broker/index.ts";
 import { generationOfMember, memberId, nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import { isObsolete } from "../../../broker/multiraft/membershipPlan.ts";
+import { throttledRate } from "../../../broker/replicas/throttle.ts";
 import { mayVoteAlone } from "../../../metadata/raftGroup.ts";
 import { maxElectionTicksOf } from "../../../raft/config.ts";
 import type { Message, RawNode } from "../../../raft/index.ts";
@@ -143,7 +144,8 @@ export class BrokerRaft {
   /** A partition's snapshot may not fit its segments, and a broker that is short of space takes no records. */
   #mayDrop({ message }: RaftEnvelope): boolean {
     const isShort = this.#broker.wal?.isOnReserve === true;
-    return message.snapshot !== null || (isShort && message.entries.length > 0);
+    const hasRecords = message.entries.some(({ type }) => type === "EntryNormal");
+    return message.snapshot !== null || (isShort && hasRecords);
   }
 
   /** A new disk has lost its votes, so it must stay out of elections until the cluster has removed the old one. */
@@ -269,10 +271,20 @@ class BrokerHost implements RaftHost {
     return this.#broker.wal?.isFull === true;
   }
 
-  /** A broker drops its messages to a node for a while after that node's disk was removed. */
+  /** A broker drops its messages to a node for a while after that node's disk was removed, and to a throttled learner. */
   reaches(id: NodeId): boolean {
     const known = this.#broker.metadata.nodes.get(nodeOfMember(id));
-    return (known?.generation ?? 0) === 0;
+    return (known?.generation ?? 0) === 0 && !this.#isThrottled(id);
+  }
+
+  #isThrottled(member: NodeId): boolean {
+    const { id, metadata, raftPartitions } = this.#broker;
+    if (metadata.dynamicConfigs === undefined) return false;
+    const group = [...(raftPartitions?.groups.values() ?? [])].find(
+      ({ raft }) => raft === this.#raft,
+    );
+    if (group?.loop.confState.learners.includes(member) !== true) return false;
+    return throttledRate(metadata, group.metadata, id, nodeOfMember(member)) < Infinity;
   }
 }
 
