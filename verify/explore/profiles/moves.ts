@@ -84,11 +84,11 @@ export const MOVES: Profile = {
       partitionCount: 1,
       replicationFactor,
       minInsyncReplicas: Math.min(replicationFactor, director.pick([1, 2])),
-      replicationMode: director.pick(["raft", "raft", "isr"]),
+      replicationMode: director.pick(["raft", "raft", "raft", "isr", "isr"]),
     });
     director.calm("heartbeat");
   },
-  round: (director) => director.pick([moveRound, operationRound])(director),
+  round: (director) => director.pick([moveRound, operationRound, operationRound])(director),
   ending(director, isFaultless) {
     const any = director as unknown as Director<SimWorld>;
     if (!isFaultless && director.oneIn(4)) endure(any);

@@ -3,6 +3,7 @@ import type { NodeId } from "../../../core/base/ids.ts";
 import { originOf, targetOf } from "../../../core/metadata/index.ts";
 import type { Director, Move } from "../../../core/sim/explore/director.ts";
 import * as faults from "../../../core/sim/explore/faults/moves.ts";
+import { isHeld } from "../../../core/sim/explore/faults/remedies.ts";
 import { endFaults } from "../../../core/sim/explore/profiles/isr.ts";
 import { replace } from "../../../core/sim/explore/profiles/membership.ts";
 import {
@@ -31,15 +32,17 @@ export const cancel: Move = (director) => {
   if (partition !== undefined) moveTo(director, originOf(partition));
 };
 
-/** Drops and adds this many replicas, and shuffles the rest. During a move, this gives it a new target. */
+/** Drops and adds this many replicas, and usually keeps or adds the given node. A move gets a new target. */
 const resize =
   (dropped: number, added: number): Move =>
-  (director) => {
+  (director, at) => {
     const partition = partitionOf(director.world);
     if (partition === undefined) return;
     const target = targetOf(partition);
-    const nodes = director.someNodes(Infinity);
-    const kept = nodes.filter((node) => target.includes(node)).slice(dropped);
+    const nodes = [
+      ...new Set([...(director.oneIn(4) ? [] : [at.node]), ...director.someNodes(Infinity)]),
+    ];
+    const kept = nodes.filter((node) => target.includes(node)).slice(0, target.length - dropped);
     const replicas = [...kept, ...nodes.filter((node) => !target.includes(node)).slice(0, added)];
     if (replicas.length > 0) moveTo(director, replicas);
   };
@@ -70,7 +73,10 @@ const OPERATIONS: Weights<Move> = [
 
 /** Enough batches that a copy takes many round trips. */
 const writeBacklog: Move = (director) =>
-  produceFor(director, director.pick([200_000, 800_000]), { idempotent: true, valueBytes: 100 });
+  produceFor(director, director.pick([200_000, 800_000, 800_000]), {
+    idempotent: true,
+    valueBytes: 100,
+  });
 
 const moveAway: Move = (director, { node }) => {
   const link = { ...HEALTHY_LINK, extraLatencyUs: director.pick([20_000, 40_000, 100_000]) };
@@ -106,14 +112,19 @@ export function operationRound(director: Director): void {
   const { world, chance } = director;
   const pause = (...timeouts: [number, ...number[]]): void =>
     director.sleep(director.pick(timeouts) * electionUs(world.options));
+  // A late message would be a new fault, after which nothing is promised.
+  director.lateMessagesLeft = 0;
   endFaults(director, 1);
+  for (const flight of world.flights().filter(isHeld)) director.actOn("releaseMessage", flight);
   director.player.wait({ kind: "settled" });
-  let at = director.anyNode();
+  const { replicas = [] } = partitionOf(world) ?? {};
+  const isReplica = director.oneIn(2);
+  const candidates = world.processes.filter(({ node }) => replicas.includes(node) === isReplica);
+  const at = director.pick(candidates) ?? director.anyNode();
   if (director.oneIn(2)) writeBacklog(director, at);
-  for (let left = director.pick([1, 1, 2]); left > 0; left--) {
-    weighted(chance, AILMENTS)(director, at);
-    if (director.oneIn(3)) at = director.anyNode();
-  }
+  if (director.oneIn(3))
+    weighted(chance, AILMENTS)(director, director.oneIn(2) ? at : director.anyNode());
+  weighted(chance, AILMENTS)(director, at);
   pause(0, 0, 1, 4);
   for (let left = director.pick([0, 1, 1, 1, 2, 3]); left > 0; left--) {
     weighted(chance, OPERATIONS)(director, at);
