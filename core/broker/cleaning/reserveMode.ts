@@ -66,8 +66,10 @@ export class ReserveMode {
     const { metadata } = state;
     const shortage = { isFull: wal.isOnReserve, groups: raftPartitions.groupsWithoutSpace };
     if (metadataVersionOf(metadata) < 2 || isReported(metadata, config.id, shortage)) return;
+    const known = metadata.nodes.get(config.id);
+    if (known === undefined || known.state === "removed") return;
     const command = { kind: "reportDiskShortage", node: config.id, ...shortage } as const;
-    this.#proposer.propose("disk", command, metadata.nodes.get(config.id));
+    this.#proposer.propose("disk", command, known);
   }
 
   /** Hands leadership to an ISR member that is still fetching, which shows that it has space. */

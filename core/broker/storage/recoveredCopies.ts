@@ -43,7 +43,7 @@ export function* recoverCopies(
 ): Steps<readonly string[]> {
   const kept = new Set<string>();
   for (const [prefix, names] of groupBy(leftovers.toSorted(), prefixOfFileName)) {
-    const [name = ""] = names;
+    const [name] = names;
     const [group, series] = [groupOfFileName(name), seriesOfFileName(name)];
     const storage = prefix === null || group === 0 ? undefined : groups.get(group)?.storage;
     const restored = storage === undefined ? null : restoredLog(storage);
