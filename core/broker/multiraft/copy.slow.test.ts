@@ -79,28 +79,33 @@ describe.each(["kept", "expired", "compacted"] as const)("with %s records", (pol
     cluster.expectCaughtUp();
   });
 
-  test("a restarted member keeps the pieces that it has synced", () => {
-    const cluster = new LaggingMember(policy);
-    cluster.fallBehind();
-    cluster.startCopy();
-    cluster.runUntil(
-      () => cluster.incoming!.logEndOffset > cluster.logOf(cluster.member).logEndOffset,
-    );
-    losePieces(cluster, true);
-    cluster.runMs(300);
-    const { logEndOffset } = cluster.incoming!;
-    for (const keepsUnsynced of [false, true]) {
-      cluster.kill(cluster.member, keepsUnsynced ? Infinity : 0, keepsUnsynced);
-      cluster.restart(cluster.member);
-      expect(cluster.incoming?.logEndOffset).toBe(logEndOffset);
-    }
-    const sent = watch(cluster);
-    losePieces(cluster, false);
-    cluster.expectCaughtUp();
-    const { baseOffset } = headerOf(piecesIn(sent)[0]!.records);
-    // The member cannot tell whether the leader has removed tombstones in the meantime.
-    if (policy !== "compacted") expect(baseOffset).toBe(logEndOffset);
-  });
+  test.each([0, 1])(
+    "a restarted member keeps the pieces that it has synced (%i more entries)",
+    (count) => {
+      const cluster = new LaggingMember(policy);
+      // One of the two logs has entries after its last snapshot.
+      cluster.fill(count);
+      cluster.fallBehind();
+      cluster.startCopy();
+      cluster.runUntil(
+        () => cluster.incoming!.logEndOffset > cluster.logOf(cluster.member).logEndOffset,
+      );
+      losePieces(cluster, true);
+      cluster.runMs(300);
+      const { logEndOffset } = cluster.incoming!;
+      for (const keepsUnsynced of [false, true]) {
+        cluster.kill(cluster.member, keepsUnsynced ? Infinity : 0, keepsUnsynced);
+        cluster.restart(cluster.member);
+        expect(cluster.incoming?.logEndOffset).toBe(logEndOffset);
+      }
+      const sent = watch(cluster);
+      losePieces(cluster, false);
+      cluster.expectCaughtUp();
+      const { baseOffset } = headerOf(piecesIn(sent)[0]!.records);
+      // The member cannot tell whether the leader has removed tombstones in the meantime.
+      if (policy !== "compacted") expect(baseOffset).toBe(logEndOffset);
+    },
+  );
 
   test("DescribeLogDirs counts the pieces of a copy", () => {
     const cluster = new LaggingMember(policy);

@@ -400,8 +400,8 @@ export class RaftPartitions {
       const nextOffset = group.state.copy?.flush() ?? null;
       if (nextOffset === null) continue;
       this.#receiving.delete(group);
-      // A restart looks for such a copy where the snapshot ends.
-      if (group.state.log.incoming?.flushed.continuesLog === true) group.snapshots.take();
+      // After a restart, applying the entries that follow the snapshot would discard the copy.
+      if (group.state.log.incoming !== null) group.snapshots.take();
       this.#parts.out.respond(origin, { api: "copyRecords", group: group.group, nextOffset });
     }
   }

@@ -61,8 +61,8 @@ export class SnapshotCounts {
     const count = this.#countOf(group);
     if (!isDiskFull) count.taken++;
     if (log !== undefined && this.#freesSpace(log, count)) count.excused++;
-    // A restart finds a copy that continues the log at the end of the member's snapshot.
-    if (log?.incoming?.flushed.continuesLog === true && log.incoming !== count.copy) {
+    // A copy survives a restart only if no applied entry follows the member's snapshot.
+    if (log !== undefined && log.incoming !== null && log.incoming !== count.copy) {
       count.excused++;
       count.copy = log.incoming;
     }
