@@ -8,7 +8,9 @@ import type { ReplicationMode } from "../../../metadata/topicOptions.ts";
 import { RawNode } from "../../../raft/index.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type { ActionBody } from "../../actions/actions.ts";
+import type { Disk } from "../../disk/disk.ts";
 import { FAST_IO } from "../../explore/profiles/options.ts";
+import { HEALTHY_LINK } from "../../network/linkFaults.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 import { World } from "../../world/world.ts";
 
@@ -104,6 +106,22 @@ describe("An operation does no harm", () => {
     cluster.play(2, moveTo(1, 2));
     expect(cluster.play(10, { kind: "kill", node: 2 }, PRODUCE)).toBeNull();
     expect(cluster.world.history.acknowledged).toEqual([]);
+  });
+
+  test("so may a distant replica whose disk fills up", () => {
+    const cluster = new Cluster("raft");
+    const link = { ...HEALTHY_LINK, bothWays: true, extraLatencyUs: 250_000 };
+    cluster.play(
+      0,
+      ...[1, 3, 4, 5].map((to) => ({ kind: "setLink", from: 2, to, ...link }) as const),
+    );
+    const capacityBytes = (cluster.world.disk(2) as Disk).usedBytes + 3_000;
+    cluster.play(8, { kind: "limitDisk", node: 2, capacityBytes }, moveTo(1, 2));
+    expect(cluster.broker(5).metadata.partitions.get("orders-0")!.replicas).toEqual([1, 2]);
+    const large = { ...PRODUCE, value: "v".repeat(1_000) };
+    cluster.play(1, large, large, large, large);
+    expect(cluster.play(10, PRODUCE)).toBeNull();
+    expect(cluster.broker(2).isDiskFull).toBe(true);
   });
 
   test("writes must not wait for a replica that is being added", () => {

@@ -40,8 +40,8 @@ const kindOf = (action: Action): string =>
 interface ClusterSample extends Sample {
   readonly controller: Broker | null;
   readonly hopUs: number;
-  /** One entry for each process that is able, and another for each that is reachable. */
-  readonly processes: readonly string[];
+  /** Facts about the reachable brokers. It is a fault if one of them ends. */
+  readonly assets: readonly string[];
 }
 
 /** Checks the two promises to operators. Unlike the deadlines of `Progress`, they also hold while clients are active. */
@@ -51,7 +51,7 @@ export class Availability {
   readonly #timeoutUs: number;
   /** By topic ID and partition, because a recreated topic starts afresh. */
   #partitions = new Map<string, PartitionAvailability>();
-  #processes: readonly string[] = [];
+  #assets: readonly string[] = [];
   #controllerTerm = 0;
   /** When a fault last started or ended, or the controller changed. */
   #disturbedAtUs = 0;
@@ -100,7 +100,7 @@ export class Availability {
     this.#commands.push(this.#history.operations.length + 1);
     const sample = this.#sample();
     if (sample === null) return this.disturbed();
-    this.#noteProcesses(sample);
+    this.#noteLosses(sample);
     // An earlier operation may rely on a replica that proved itself before the fault.
     if (wasOperating && !this.#isAtRest) return;
     for (const key of sample.metadata.partitions.keys())
@@ -121,7 +121,7 @@ export class Availability {
       this.disturbed();
       return null;
     }
-    this.#noteProcesses(sample);
+    this.#noteLosses(sample);
     const { nowUs, metadata, controller, config, hopUs } = sample;
     const term = controller?.raft?.term ?? 0;
     if (controller === null || term !== this.#controllerTerm) this.#disturbedAtUs = nowUs;
@@ -176,9 +176,9 @@ export class Availability {
   }
 
   /** A broker may also fail without an action, as after a torn write or on a small disk. */
-  #noteProcesses({ processes }: ClusterSample): void {
-    if (this.#processes.some((one) => !processes.includes(one))) this.disturbed();
-    this.#processes = processes;
+  #noteLosses({ assets }: ClusterSample): void {
+    if (this.#assets.some((one) => !assets.includes(one))) this.disturbed();
+    this.#assets = assets;
   }
 
   /** The latest query since the last check to which the controller responded "healthy". */
@@ -219,10 +219,11 @@ export class Availability {
       timeoutUs: this.#timeoutUs,
       controller: brokers.find(leads) ?? null,
       hopUs,
-      processes: [
-        ...brokers.map(({ id }) => `${id} ${processes[id - 1]!.incarnation}`),
-        ...able.map(String),
-      ],
+      assets: brokers.flatMap(({ id, isDiskFull }) => [
+        `${id} runs ${processes[id - 1]!.incarnation}`,
+        ...(able.includes(id) ? [`${id} is able`] : []),
+        ...(isDiskFull ? [] : [`${id} has space`]),
+      ]),
     };
   }
 }

@@ -89,7 +89,10 @@ function raftPath(key: string, of: PartitionMetadata, replicas: readonly Broker[
     const missing = new Set(voters.filter((voter) => !hasReplica(voter)).map(nodeOfMember));
     return { ...path, obstacle: `its Raft group has no quorum without ${names([...missing])}` };
   }
-  if (leader === undefined) return path;
+  if (leader === undefined) {
+    const canElect = suffice(replicas.flatMap(({ id, isDiskFull }) => (isDiskFull ? [] : id)));
+    return canElect ? path : { ...path, obstacle: "its Raft group needs a full disk for a quorum" };
+  }
   const { term, commit, lastIndex } = leader.raft;
   const transfer = status!.leadTransferee > 0 ? "its leader is handing over" : null;
   const obstacle = transfer ?? lackOfSpace(leader.broker);
