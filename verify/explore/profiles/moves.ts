@@ -24,6 +24,14 @@ import { cancel, move, operationRound, queryHealth } from "./operations.ts";
 /** Long enough for most moves to complete. */
 const MOVE_TICKS = 25;
 
+/** Replicas that are behind get their records in many small pieces. */
+const IN_PIECES = {
+  snapshotEntries: 2,
+  snapshotTrailingEntries: 0,
+  partitionFlushBytes: 1,
+  fetchMaxBytes: 60,
+};
+
 const raftOf = ({ broker }: Process): RawNode | undefined =>
   broker?.raftPartitions?.groups.get(KEY)?.raft;
 
@@ -70,14 +78,14 @@ export const MOVES: Profile = {
         partitionFlushBytes: 1,
         partitionMemoryBytes: 0,
       },
-      // New replicas get their records in pieces.
-      { snapshotEntries: 2, snapshotTrailingEntries: 0, partitionFlushBytes: 1, fetchMaxBytes: 60 },
+      IN_PIECES,
+      IN_PIECES,
     ],
     [{}, {}, { segmentBytes: 2_048 }],
   ],
   setup(director) {
     electLeader(director);
-    const replicationFactor = director.pick([3, 3, 2, 1]);
+    const replicationFactor = director.pick([3, 3, 3, 3, 2, 1]);
     director.act({
       kind: "createTopic",
       topic: TOPIC,

@@ -79,7 +79,10 @@ const writeBacklog: Move = (director) =>
   });
 
 const moveAway: Move = (director, { node }) => {
-  const link = { ...HEALTHY_LINK, extraLatencyUs: director.pick([20_000, 40_000, 100_000]) };
+  const link = {
+    ...HEALTHY_LINK,
+    extraLatencyUs: director.pick([20_000, 40_000, 60_000, 100_000]),
+  };
   for (const { node: to } of director.world.processes) {
     if (to !== node) director.act({ kind: "setLink", ...link, from: node, to, bothWays: true });
   }
@@ -100,13 +103,15 @@ const shrinkDisk: Move = (director, { node }) => {
 };
 
 const AILMENTS: Weights<Move> = [
-  [moveAway, 4],
-  [missWrites, 2],
+  [moveAway, 2],
+  [missWrites, 4],
   [replace, 2],
   [shrinkDisk, 2],
   [faults.plain("kill"), 3],
   [faults.isolate, 1],
 ];
+
+const WATCHES_MAX = 8;
 
 export function operationRound(director: Director): void {
   const { world, chance } = director;
@@ -122,18 +127,20 @@ export function operationRound(director: Director): void {
   const candidates = world.processes.filter(({ node }) => replicas.includes(node) === isReplica);
   const at = director.pick(candidates) ?? director.anyNode();
   if (director.oneIn(2)) writeBacklog(director, at);
-  if (director.oneIn(3))
-    weighted(chance, AILMENTS)(director, director.oneIn(2) ? at : director.anyNode());
+  // Distance makes every other ailment last.
+  if (director.oneIn(2)) moveAway(director, at);
+  if (director.oneIn(6)) weighted(chance, AILMENTS)(director, director.anyNode());
   weighted(chance, AILMENTS)(director, at);
   pause(0, 0, 1, 4);
-  for (let left = director.pick([0, 1, 1, 1, 2, 3]); left > 0; left--) {
+  for (let left = director.pick([0, 0, 1, 1, 1, 2, 3]); left > 0; left--) {
     weighted(chance, OPERATIONS)(director, at);
     if (director.oneIn(2)) director.until(["partitionChanged"], "heartbeat");
     else director.calm();
   }
-  for (let left = chance.between(2, 4); left > 0; left--) {
+  // The operator keeps watching for as long as the cluster has work left.
+  for (let turn = 0; turn < 2 || (turn < WATCHES_MAX && !world.isSettled); turn++) {
     produce(-1, director.oneIn(2))(director, at);
-    pause(1, 2, 4);
+    pause(1, 2, 2);
     queryHealth(director, at);
     director.calm();
   }
