@@ -115,7 +115,7 @@ describe("An operation does no harm", () => {
       0,
       ...[1, 3, 4, 5].map((to) => ({ kind: "setLink", from: 2, to, ...link }) as const),
     );
-    const capacityBytes = (cluster.world.disk(2) as Disk).usedBytes + 3_000;
+    const capacityBytes = (cluster.world.disk(nodeId(2)) as Disk).usedBytes + 3_000;
     cluster.play(8, { kind: "limitDisk", node: 2, capacityBytes }, moveTo(1, 2));
     expect(cluster.broker(5).metadata.partitions.get("orders-0")!.replicas).toEqual([1, 2]);
     const large = { ...PRODUCE, value: "v".repeat(1_000) };
