@@ -51,6 +51,8 @@ interface Member {
 const SEGMENTS_MAX = 10;
 /** A WAL segment is created, written, and synced in its directory. */
 const WRITES_PER_SEGMENT = 3;
+/** A snapshot file is created, written, renamed and synced in its directory, and each step may wait for the WAL. */
+const WRITES_PER_SNAPSHOT = 8;
 
 /** Names the Raft group of a partition, or the metadata group. */
 export const groupName = (partition: string | undefined): string => partition ?? "the metadata log";
@@ -199,15 +201,19 @@ export class Debts {
     return rolledCount * WRITES_PER_SEGMENT * this.#slowHopUs;
   }
 
-  #addSnapshots({ id, config, appliedIndex, lastSnapshot, raft, replicas, wal }: Broker): void {
+  #addSnapshots(broker: Broker): void {
+    const { id, config, appliedIndex, lastSnapshot, raft, replicas, wal, raftPartitions } = broker;
     if (config.snapshotEntries === 0) return;
     const at = lastSnapshot?.index ?? 0;
+    // The groups take turns, in which each may save a snapshot of its own and one from its leader.
+    const aheadCount = this.#slow.has(id) ? 2 * (raftPartitions?.groups.size ?? 0) : 0;
     const add = (text: string, position?: number): void =>
       void this.all.push({
         rule: LOGS_BOUNDED,
         text: `${nodeName(id)} ${text}`,
         nodes: [id],
         position,
+        graceUs: aheadCount * WRITES_PER_SNAPSHOT * this.#slowHopUs,
       });
     const due = at + config.snapshotEntries;
     if (appliedIndex > due) add(`has not taken the snapshot that was due at entry ${due}`, due);
