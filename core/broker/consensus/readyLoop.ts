@@ -417,6 +417,11 @@ export class ReadyLoop {
     return this.raft.role === "leader" && this.#state.appliedTerm === this.raft.term;
   }
 
+  /** True while a user delivers this group's messages by hand. */
+  get isManual(): boolean {
+    return this.#controls?.manualGroups?.has(this.storage.group) === true;
+  }
+
   get openReady(): OpenReady | null {
     return this.#open;
   }

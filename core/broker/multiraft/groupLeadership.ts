@@ -52,13 +52,14 @@ export class GroupLeadership {
     of: PartitionMetadata,
     logEndOffset: Offset,
     nowUs: number,
-    { tickUs, electionTicks, controls }: BrokerConfig,
+    { tickUs, electionTicks }: BrokerConfig,
   ): boolean {
     const lag = this.#lag;
-    const { raft } = this.#loop;
+    const { raft, isManual } = this.#loop;
     if (nowUs - lag.sampledAtUs < electionTicks * tickUs) return false;
-    // In Manual mode, a message takes as long as the user likes.
-    if (controls?.manualGroups?.has(of.group) !== true) lag.measure(raft, metadata, of);
+    // In Manual mode no voter is late, so only a change of members needs samples.
+    if (isManual && this.areMembersCurrent) return false;
+    if (!isManual) lag.measure(raft, metadata, of);
     lag.sample(raft.commit, logEndOffset, nowUs);
     return (lag.lagging ?? []).join() !== (of.lagging ?? []).join();
   }
@@ -83,6 +84,7 @@ export class GroupLeadership {
       recentCommit: this.#lag.recentCommit,
       earlierVoters: this.#earlierVoters,
       isProbed,
+      isManual: loop.isManual,
     });
     this.areMembersCurrent = step.kind === "none";
     switch (step.kind) {

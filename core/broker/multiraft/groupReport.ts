@@ -17,7 +17,7 @@ import { isObsolete } from "./membershipPlan.ts";
 export function dueReport(
   metadata: ClusterMetadata,
   known: PartitionMetadata,
-  { raft, confState }: ReadyLoop,
+  { raft, confState, isManual }: ReadyLoop,
   behind: readonly NodeId[],
 ): ReportPartitionLeader | null {
   if (known.leaderEpoch > raft.term) return null;
@@ -39,7 +39,9 @@ export function dueReport(
     departed.some((node) => counted.includes(node)) &&
     !hasQuorum(metadata, known, (node) => isr.includes(node) && isAlive(metadata, node));
   const lagging = isr.filter((node) => node !== leader && behind.includes(node));
-  const details = metadataVersionOf(metadata) < 2 ? {} : changedDetails(known, confState, lagging);
+  // Stored runs in Manual mode name messages by number, so they cannot have further entries.
+  const isBrief = metadataVersionOf(metadata) < 2 || (isManual && known.voters === undefined);
+  const details = isBrief ? {} : changedDetails(known, confState, lagging);
   const hasDetails = Object.keys(details).length > 0;
   const epoch = leaderEpoch(raft.term);
   const isKnown = known.leaderEpoch === epoch && isr.join() === known.isr.join();

@@ -32,6 +32,8 @@ export interface LeaderState {
   readonly earlierVoters: readonly NodeId[];
   /** Whether that change was a probe, proposed in the current partition epoch. */
   readonly isProbed: boolean;
+  /** Manual mode shows the paper's membership change, which neither probes nor waits for any old voter. */
+  readonly isManual: boolean;
 }
 
 const WAIT: MembershipStep = { kind: "wait" };
@@ -93,12 +95,15 @@ function move(state: LeaderState): MembershipStep | null {
 
   const ready = target.filter((node) => isReady(state, node));
   if (ready.length < majorityOf(target.length)) return null;
-  const areAwaitedReady = awaitedReplicas(partition).every((node) => ready.includes(node));
+  const awaited = awaitedReplicas(partition).filter(
+    (node) => !state.isManual || partition.addingReplicas.includes(node),
+  );
+  const areAwaitedReady = awaited.every((node) => ready.includes(node));
   if (!isPrepared(partition))
     return areAwaitedReady ? afterProbe(state, { kind: "prepareVoters" }) : null;
 
   // An original replica that is behind stays a learner, so that it cannot block a cancellation.
-  const promoted = membersOn(state, [...new Set([...awaitedReplicas(partition), ...ready])]).filter(
+  const promoted = membersOn(state, [...new Set([...awaited, ...ready])]).filter(
     (id) => !voters.includes(id),
   );
   const demoted = voters.filter((id) => !wanted.includes(id));
@@ -147,15 +152,15 @@ function keepsUp(state: LeaderState, member: NodeId): boolean {
   // A full disk stores a probe too. It may count only if full disks have already stopped the group.
   const isFull = lacksSpace(metadata, nodeOfMember(member), partition.group);
   if (isFull && blockingDisks(metadata, partition).length === 0) return false;
-  const index = Math.max(recentCommit, status.pendingConfIndex);
+  const index = state.isManual ? recentCommit : Math.max(recentCommit, status.pendingConfIndex);
   return status.progress.some(
     (one) => one.id === member && one.state === "replicate" && one.match >= index,
   );
 }
 
 /** Delays a step that would block writes if the members it relies on had just died. */
-function afterProbe({ isProbed }: LeaderState, step: MembershipStep): MembershipStep {
-  return isProbed ? step : PROBE;
+function afterProbe({ isProbed, isManual }: LeaderState, step: MembershipStep): MembershipStep {
+  return isProbed || isManual ? step : PROBE;
 }
 
 function change(type: ConfChangeSingle["type"], nodeId: NodeId): MembershipStep {
