@@ -75,8 +75,9 @@ test("the package contains every entry point and no tests", () => {
   expect(sources.filter((file) => !existsSync(join(installed, file)))).toEqual([]);
 });
 
-test("the tarball has at most 6.5 MB", async () => {
-  expect(statSync((await packOnce()).core).size).toBeLessThanOrEqual(6_500_000);
+// Like the page's size alarms, this one is reset only at a release, to 10% above its size.
+test("the tarball has at most 7.05 MB", async () => {
+  expect(statSync((await packOnce()).core).size).toBeLessThanOrEqual(7_050_000);
 });
 
 test("a class keeps its name, and is the same object through every entry point", () => {
