@@ -266,7 +266,11 @@ export const BROKER_MUTANTS: readonly Mutant[] = [
   {
     id: "voters-change-unprobed",
     area: "moves",
-    hunk: ["core/broker/multiraft/membershipPlan.ts#afterProbe", "isProbed ? step : PROBE", "step"],
+    hunk: [
+      "core/broker/multiraft/membershipPlan.ts#afterProbe",
+      "isProbed || isManual ? step : PROBE",
+      "step",
+    ],
     harm: "An idle partition is reduced to replicas of which one has just died, and its group loses its quorum.",
   },
   {

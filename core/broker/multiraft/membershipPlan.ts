@@ -32,7 +32,7 @@ export interface LeaderState {
   readonly earlierVoters: readonly NodeId[];
   /** Whether that change was a probe, proposed in the current partition epoch. */
   readonly isProbed: boolean;
-  /** Manual mode shows the paper's membership change, which neither probes nor waits for any old voter. */
+  /** Manual mode shows the paper's membership change, which neither probes nor checks the original replicas. */
   readonly isManual: boolean;
 }
 
@@ -103,9 +103,10 @@ function move(state: LeaderState): MembershipStep | null {
     return areAwaitedReady ? afterProbe(state, { kind: "prepareVoters" }) : null;
 
   // An original replica that is behind stays a learner, so that it cannot block a cancellation.
-  const promoted = membersOn(state, [...new Set([...awaited, ...ready])]).filter(
-    (id) => !voters.includes(id),
+  const voting = target.filter(
+    (node) => state.isManual || awaited.includes(node) || ready.includes(node),
   );
+  const promoted = membersOn(state, voting).filter((id) => !voters.includes(id));
   const demoted = voters.filter((id) => !wanted.includes(id));
   const changes = [
     ...promoted.map((nodeId) => ({ type: "ConfChangeAddNode", nodeId }) as const),
