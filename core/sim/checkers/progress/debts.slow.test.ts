@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { nodeId } from "../../../base/ids.ts";
 import type { Action } from "../../actions/actions.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 import { replay } from "../../world/world.ts";
@@ -34,4 +35,123 @@ test("a slow broker's metadata snapshot may wait for those of its partitions", (
   ];
   const world = replay({ seed: 1, options, actions }, 65_000_000, { keepRecent: false });
   expect(world.violation).toBeNull();
+});
+
+test("a replica that a move has left as a learner is no part of a quorum", () => {
+  const options = {
+    ...DEFAULT_RUN_OPTIONS,
+    checkProgress: true,
+    checkSpecifications: true,
+    electionTicks: 5,
+    latencyMinUs: 2000,
+    latencyMaxUs: 6000,
+    syncMinUs: 800,
+    syncMaxUs: 2400,
+    clientLatencyMinUs: 200,
+    clientLatencyMaxUs: 600,
+    clientRetryBackoffUs: 100_000,
+    replicaLagTimeMaxUs: 6_000_000,
+    brokerHeartbeatIntervalUs: 200_000,
+    brokerSessionTimeoutUs: 500_000,
+    fetchMaxWaitMs: 300,
+    snapshotEntries: 4,
+    snapshotTrailingEntries: 0,
+    partitionFlushBytes: 1,
+    partitionMemoryBytes: 0,
+    fetchBackoffUs: 50_000,
+    fetchTimeoutUs: 0,
+    proposalRetryUs: 300_000,
+    shippedConfig: true,
+  };
+  // n2 is demoted by a move that is then reversed, and its full disk keeps it from voting again.
+  const actions: Action[] = [
+    { kind: "timeOut", node: 1, atUs: 18_000 },
+    {
+      kind: "createTopic",
+      topic: "orders",
+      partitionCount: 1,
+      replicationFactor: 2,
+      minInsyncReplicas: 2,
+      replicationMode: "raft",
+      atUs: 1_354_182,
+    },
+    { kind: "pause", node: 3, atUs: 1_645_879 },
+    {
+      kind: "admin",
+      command: { kind: "reassign", topic: "orders", partition: 0, replicas: [3].map(nodeId) },
+      atUs: 1_645_879,
+    },
+    { kind: "kill", node: 3, atUs: 3_054_021 },
+    { kind: "restart", node: 3, atUs: 4_072_021 },
+    { kind: "kill", node: 3, atUs: 5_272_021 },
+    {
+      kind: "admin",
+      command: { kind: "reassign", topic: "orders", partition: 0, replicas: [1, 2].map(nodeId) },
+      atUs: 6_647_186,
+    },
+    { kind: "restart", node: 3, atUs: 6_647_186 },
+    {
+      kind: "startProducer",
+      client: 2,
+      topic: "orders",
+      acks: -1,
+      recordsPerSecond: 50,
+      keyCount: 3,
+      idempotent: true,
+      valueBytes: 100,
+      atUs: 7_347_186,
+    },
+    { kind: "stopClient", client: 2, crash: false, atUs: 7_547_186 },
+    { kind: "limitDisk", node: 2, capacityBytes: 12_531, atUs: 7_547_186 },
+    {
+      kind: "admin",
+      command: { kind: "reassign", topic: "orders", partition: 0, replicas: [2, 1, 3].map(nodeId) },
+      atUs: 7_547_186,
+    },
+    {
+      kind: "produce",
+      topic: "orders",
+      partition: 0,
+      key: "b",
+      value: "5",
+      acks: -1,
+      idempotent: true,
+      node: 1,
+      atUs: 10_047_186,
+    },
+    { kind: "admin", command: { kind: "health" }, atUs: 11_047_186 },
+    {
+      kind: "produce",
+      topic: "orders",
+      partition: 0,
+      key: "a",
+      value: "7",
+      acks: -1,
+      node: null,
+      atUs: 11_065_186,
+    },
+    { kind: "admin", command: { kind: "health" }, atUs: 12_065_186 },
+    {
+      kind: "produce",
+      topic: "orders",
+      partition: 0,
+      key: "b",
+      value: "9",
+      acks: -1,
+      node: null,
+      atUs: 12_083_186,
+    },
+    {
+      kind: "admin",
+      command: { kind: "reassign", topic: "orders", partition: 0, replicas: [1, 3].map(nodeId) },
+      atUs: 12_083_535,
+    },
+    { kind: "limitDisk", node: 2, capacityBytes: 0, atUs: 12_083_535 },
+    { kind: "cut", nodes: [3], atUs: 12_157_849 },
+    { kind: "consume", topic: "orders", partition: 0, node: null, atUs: 12_157_849 },
+  ];
+  const world = replay({ seed: 701_553, options, actions }, 23_000_000, { keepRecent: false });
+  expect(world.violation).toBeNull();
+  const { replicas, isr } = world.processes[0]!.broker!.metadata.partitions.get("orders-0")!;
+  expect({ replicas, isr }).toEqual({ replicas: [1, 3, 2], isr: [1, 3] });
 });

@@ -296,12 +296,15 @@ export class Debts {
       members.some(({ raft }) => raft.id === id) && !this.#slow.has(nodeOfMember(id));
     const isAvailable = (node: NodeId): boolean =>
       replicas.some(({ id }) => id === node) && !this.#slow.has(node);
+    // A move leaves an original replica that is behind as a learner, outside the ISR.
+    const isAvailableVoter = (node: NodeId): boolean =>
+      isAvailable(node) && partition.isr.includes(node);
     // Once a move is complete, a majority of the new replicas must do without the old ones.
     const { nodes } = this.controller!.metadata;
     const hasMoved =
       partition.founders !== undefined &&
       partition.replicas.every((node) => nodes.get(node)!.generation === 0) &&
-      hasQuorum(this.controller!.metadata, partition, isAvailable);
+      hasQuorum(this.controller!.metadata, partition, isAvailableVoter);
     const canElect = configs.length > 0 && configs.every((config) => isQuorum(config, isTimely));
     if (!hasMoved && !canElect) {
       this.#hasGroupWithoutQuorum = true;
