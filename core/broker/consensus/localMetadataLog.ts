@@ -22,6 +22,7 @@ export class LocalMetadataLog implements MetadataLog {
   readonly leader: NodeId;
   readonly isActiveLeader = true;
   readonly confState = NO_MEMBERS;
+  readonly restoring: readonly NodeId[] = [];
   readonly #wal: WalWriter;
   readonly #storage: WalStorage;
   readonly #state: MetadataState;

@@ -13,6 +13,8 @@ export interface MetadataLog {
   readonly isActiveLeader: boolean;
   /** The members of the Raft group; empty on a standalone node. */
   readonly confState: ConfState;
+  /** The followers to which this leader is sending a snapshot; empty on any other node. */
+  readonly restoring: readonly NodeId[];
   /**
    * Returns false if the command was dropped. True means only that it was proposed; it may never be
    * committed. A partition command is bound to the topic ID that this node currently has for the topic's

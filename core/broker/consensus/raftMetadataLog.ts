@@ -41,6 +41,11 @@ export class RaftMetadataLog implements MetadataLog {
     return this.#loop.confState;
   }
 
+  get restoring(): readonly NodeId[] {
+    const { progress } = this.#loop.raft.status();
+    return progress.filter(({ state }) => state === "snapshot").map(({ id }) => id);
+  }
+
   /**
    * Ignores the retry of a command that has not left this node yet. Otherwise a slow disk would collect retries
    * during one write, and need even longer to write them.

@@ -66,9 +66,10 @@ export class Admin {
   #read(command: ReadCommand): ChangeStep {
     const { metadataLog, state, config, servesClients } = this.#context;
     const { metadata, appliedIndex } = state;
-    const { leader: controller, confState } = metadataLog;
+    const { leader: controller, confState, restoring } = metadataLog;
     const behind = servesClients?.() === false && { behind: config.id };
-    return readCluster({ metadata, appliedIndex, controller, confState, ...behind }, command);
+    const known = { metadata, appliedIndex, controller, confState, restoring, ...behind };
+    return readCluster(known, command);
   }
 
   #respondTo(origin: Origin, step: ChangeStep): void {

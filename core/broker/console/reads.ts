@@ -35,6 +35,8 @@ export interface KnownCluster {
   /** 0 if the controller is not known. */
   readonly controller: NodeId;
   readonly confState: ConfState;
+  /** See `MetadataLog.restoring`. Such a broker may be registered, but runs none of its partitions yet. */
+  readonly restoring?: readonly NodeId[];
   /** The broker's id, if it has not caught up since it started. */
   readonly behind?: NodeId;
 }
@@ -130,7 +132,7 @@ function clusterStatus({
 }
 
 /** Lists all problems, worst first. */
-function health({ metadata, controller, confState, behind }: KnownCluster): ChangeStep {
+function health({ metadata, controller, confState, behind, restoring }: KnownCluster): ChangeStep {
   const rows: (readonly [string, string])[] = [];
   if (controller === NO_NODE) rows.push(["no controller", "cluster"]);
   if (behind !== undefined) rows.push(["not caught up", nodeNameOrNone(behind)]);
@@ -145,6 +147,7 @@ function health({ metadata, controller, confState, behind }: KnownCluster): Chan
     if (state === "removed" && !isNeeded(node, metadata, confState)) continue;
     if (state !== "member") rows.push([state, nodeNameOrNone(node)]);
     else if (isFenced) rows.push(["fenced", nodeNameOrNone(node)]);
+    else if (restoring?.includes(node)) rows.push(["not caught up", nodeNameOrNone(node)]);
     else if (hasFullDisk(metadata, node)) rows.push(["disk full", nodeNameOrNone(node)]);
   }
   for (const { topic, partitionCount } of metadata.topics.values()) {

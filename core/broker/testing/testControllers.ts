@@ -188,6 +188,7 @@ export class TestControllers {
         return leader() === id && hasApplied();
       },
       confState: confStateOf(this.#peers),
+      restoring: [],
       propose: (command) => this.propose(command),
       run: () => {},
     };
