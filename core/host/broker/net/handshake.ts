@@ -4,7 +4,7 @@ import { readJsonPeerFrame } from "./peerFrame.ts";
 import { PEER_FORMAT } from "../../../broker/index.ts";
 import { METADATA_VERSION } from "../../../metadata/index.ts";
 
-/** What each side of a connection tells the other about its program. */
+/** The release that each side of a connection announces. */
 export interface Release {
   readonly release: string;
   /** The highest metadata version that the broker can apply. Default: 1. */

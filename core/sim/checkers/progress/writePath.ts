@@ -6,7 +6,7 @@ import { isMember } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
 import { isQuorum } from "../raft/quorum.ts";
 
-/** What a write with acks=all would meet on a partition's replicas. */
+/** The state of a partition's replicas that decides a write with acks=all. */
 export interface WritePath {
   /** The reachable brokers that have a replica. */
   readonly replicas: readonly Broker[];
