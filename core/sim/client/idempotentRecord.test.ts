@@ -51,3 +51,10 @@ test("an idempotent record needs acks=all", () => {
   const result = worldAfter("").act({ kind: "produce", ...record, acks: 1, idempotent: true });
   expect(JSON.stringify(result)).toContain("An idempotent producer needs acks=all.");
 });
+
+test("records for a recreated topic start a new sequence, because its leader knows no producer", () => {
+  const world = worldAfter(
+    `${send("a")}; run 1s; deleteTopic orders; run 1s; createTopic orders; run 2s; ${send("b")}; ${send("c")}; run 3s`,
+  );
+  expect(acknowledged(world)).toEqual(["a@0", "b@0", "c@1"]);
+});

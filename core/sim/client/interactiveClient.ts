@@ -44,6 +44,8 @@ interface Operation<Invocation extends ClientOperation = ClientOperation> {
   fetchOffset: Offset;
   /** Assigned to an idempotent record at its first attempt, and repeated by every retry. */
   stamp?: Stamp;
+  /** The record's attempts that have no response, and may therefore still reach a log. */
+  unansweredCount?: number;
   /** Set once another attempt has taken over the operation, so that earlier attempts neither repeat nor end it. */
   isReplaced?: true;
 }
@@ -59,6 +61,8 @@ interface Stamp {
 interface Identity extends Omit<Stamp, "baseSequence"> {
   /** The next sequence number of each partition. */
   readonly sequences: Map<string, number>;
+  /** The highest acknowledged sequence number of each partition. */
+  readonly acknowledged: Map<string, number>;
 }
 
 /** The maximum size of a fetch response. */
@@ -204,6 +208,7 @@ export class InteractiveClient {
       ...(stamp && { sequence: stamp.baseSequence }),
     };
     const facts: RequestFacts = { kind: "produce", topic, partition, key, value, acks, ...counts };
+    operation.unansweredCount = (operation.unansweredCount ?? 0) + 1;
     this.#send(operation, node, request, facts, (reply) => {
       if (reply.kind === "sent") {
         const record = { client: this.#client, topic, partition, value, atUs: this.#host.nowUs };
@@ -211,6 +216,7 @@ export class InteractiveClient {
         return this.#end(operation, "done");
       }
       if (reply.kind !== "answered" || reply.response.api !== "produce") return;
+      operation.unansweredCount!--;
       this.#handleProduceResponse(operation, invocation, node, reply.response);
     });
   }
@@ -224,7 +230,12 @@ export class InteractiveClient {
         return this.#retryLater(operation);
       }
       const { producerId, producerEpoch } = response;
-      this.#identity ??= { producerId, producerEpoch, sequences: new Map() };
+      this.#identity ??= {
+        producerId,
+        producerEpoch,
+        sequences: new Map(),
+        acknowledged: new Map(),
+      };
       this.#attempt(operation);
     };
     this.#network.send(node, INIT_PRODUCER_ID, { kind: "initProducerId" }, onReply, part);
@@ -238,14 +249,24 @@ export class InteractiveClient {
   ): void {
     const result = response.partitions[0];
     const errorCode = result?.errorCode ?? ErrorCode.INVALID_REQUEST;
-    // The record overtook an earlier one that is still being retried.
+    const { topic, partition, key, value, acks, idempotent = false } = invocation;
+    const place = partitionKey(topic, partition);
+    const { producerId, baseSequence = 0 } = operation.stamp ?? {};
+    const identity = this.#identity?.producerId === producerId ? this.#identity : null;
+    const lastAcknowledged = identity?.acknowledged.get(place) ?? -1;
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && invocation.node === null) {
+      // Unless the record overtook an earlier one, the leader has lost the producer, as a recreated topic's has.
+      const isNext = identity !== null && baseSequence === lastAcknowledged + 1;
+      if (isNext && operation.unansweredCount === 0) {
+        this.#identity = null;
+        delete operation.stamp;
+      }
       return this.#retryLater(operation);
     }
     if (result === undefined || errorCode !== ErrorCode.NONE) {
       return this.#handlePartitionError(operation, invocation, node, errorCode, result);
     }
-    const { topic, partition, key, value, acks, idempotent = false } = invocation;
+    identity?.acknowledged.set(place, Math.max(lastAcknowledged, baseSequence));
     if (acks !== 0) {
       const { baseOffset } = result;
       const details = { offset: baseOffset, acks, idempotent, atUs: this.#host.nowUs };
@@ -453,10 +474,10 @@ export class InteractiveClient {
   }
 }
 
-function nextStamp({ sequences, ...producer }: Identity, partition: string): Stamp {
+function nextStamp({ sequences, producerId, producerEpoch }: Identity, partition: string): Stamp {
   const baseSequence = sequences.get(partition) ?? 0;
   sequences.set(partition, baseSequence + 1);
-  return { ...producer, baseSequence };
+  return { producerId, producerEpoch, baseSequence };
 }
 
 /** A Raft group with `initialVoters` must be placed on exactly those nodes. */
