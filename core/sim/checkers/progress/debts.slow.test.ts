@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { nodeId } from "../../../base/ids.ts";
 import type { Action } from "../../actions/actions.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
+import { scriptedRun } from "../../story/scriptedRun.ts";
 import { replay } from "../../world/world.ts";
 
 test("a slow broker's metadata snapshot may wait for those of its partitions", () => {
@@ -154,4 +155,25 @@ test("a replica that a move has left as a learner is no part of a quorum", () =>
   expect(world.violation).toBeNull();
   const { replicas, isr } = world.processes[0]!.broker!.metadata.partitions.get("orders-0")!;
   expect({ replicas, isr }).toEqual({ replicas: [1, 3, 2], isr: [1, 3] });
+});
+
+test("a copy over a slow link may take as long as its pieces need", () => {
+  const { run, endsAtUs } = scriptedRun(
+    [
+      "cluster seed=1 nodeCount=4 fetchMaxBytes=60 partitionFlushBytes=1 snapshotEntries=50 snapshotTrailingEntries=0 checkProgress=true",
+      "timeOut n2",
+      "createTopic orders replicationMode=raft",
+      "run 3s",
+      "startProducer c2 orders recordsPerSecond=50 acks=all",
+      "run 5s",
+      "stopClient c2",
+      "setLink n1 n4 bothWays=true extraLatencyUs=100000",
+      "admin reassign orders-0 1,2,4",
+      "run 80s",
+    ].join("\n"),
+  );
+  const world = replay(run, endsAtUs, { keepRecent: false });
+  expect(world.violation).toBeNull();
+  const { replicas } = world.processes[0]!.broker!.metadata.partitions.get("orders-0")!;
+  expect(replicas).toEqual([1, 2, 4]);
 });

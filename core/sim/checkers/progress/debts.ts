@@ -1,7 +1,7 @@
 import { nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
-import type { Broker } from "../../../broker/index.ts";
+import type { Broker, ReplicaLog } from "../../../broker/index.ts";
 import { nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import {
   isMember,
@@ -43,6 +43,7 @@ interface Member {
   readonly raft: RawNode;
   readonly state: {
     readonly appliedIndex: number;
+    readonly log?: Pick<ReplicaLog, "incoming">;
     readonly copy?: { readonly backoffUs: number } | null;
   };
 }
@@ -53,6 +54,8 @@ const SEGMENTS_MAX = 10;
 const WRITES_PER_SEGMENT = 3;
 /** A snapshot file is created, written, renamed and synced in its directory, and each step may wait for the WAL. */
 const WRITES_PER_SNAPSHOT = 8;
+/** A piece is read, sent, written and acknowledged. */
+const HOPS_PER_PIECE = 3;
 
 /** Names the Raft group of a partition, or the metadata group. */
 export const groupName = (partition: string | undefined): string => partition ?? "the metadata log";
@@ -67,10 +70,12 @@ export class Debts {
   readonly #core: readonly Broker[];
   readonly #slow: Core["slow"];
   readonly #slowHopUs: number;
+  readonly #hopUs: number;
   /** The metadata does not show this, because it lists a replaced disk before that disk votes. */
   #hasGroupWithoutQuorum = false;
 
-  constructor({ brokers: core, slow, slowHopUs }: Core, world: ActionWorld) {
+  constructor({ brokers: core, slow, slowHopUs, hopUs }: Core, world: ActionWorld) {
+    this.#hopUs = hopUs;
     this.#slowHopUs = slowHopUs;
     this.#core = core;
     this.#slow = slow;
@@ -185,7 +190,7 @@ export class Debts {
           rule: ENTRIES_APPLIED,
           text,
           ...site,
-          graceUs: this.#rollingUs(node) + (state.copy?.backoffUs ?? 0),
+          graceUs: this.#rollingUs(node) + this.#copyingUs(state),
         };
         this.all[raft === leader ? "unshift" : "push"](debt);
       }
@@ -199,6 +204,12 @@ export class Debts {
     if (!this.#slow.has(node)) return 0;
     const rolledCount = (this.#core.find(({ id }) => id === node)?.wal?.segments.length ?? 1) - 1;
     return rolledCount * WRITES_PER_SEGMENT * this.#slowHopUs;
+  }
+
+  /** A copy applies nothing until it ends. Each record may be a piece of its own, and a failed attempt backs off. */
+  #copyingUs({ log, copy }: Member["state"]): number {
+    const { firstOffset = 0, logEndOffset = 0 } = log?.incoming ?? {};
+    return (logEndOffset - firstOffset) * HOPS_PER_PIECE * this.#hopUs + (copy?.backoffUs ?? 0);
   }
 
   #addSnapshots(broker: Broker): void {
