@@ -158,7 +158,7 @@ test("only a run that asks for further checks downloads them, and a failed downl
   await openRun({ checkSpecifications: true, checkProgress: true, recoveryCheckBytes: 500 });
   await expect(page.getByRole("alert")).toContainText("The download failed.");
   await retry(page);
-  await expect(badge).toHaveAccessibleName(/\b53 /);
+  await expect(badge).toHaveAccessibleName(/\b55 /);
   await expect(new Cluster(page).node("n2")).toHaveAccessibleName(/without power/);
 
   await openRun({});
