@@ -40,6 +40,7 @@ import { cached, Memos } from "./memo.ts";
 import type { Members } from "./cluster/nodeView.ts";
 import { jointView, RaftFold } from "./cluster/raftView.ts";
 import { readyView } from "./cluster/readyView.ts";
+import { RecentEntries } from "./cluster/recentEntries.ts";
 import { RequestTracer } from "./inspector/requestTracer.ts";
 import { reuse } from "./reuse.ts";
 import { nodeName } from "./narration/richText.ts";
@@ -103,6 +104,7 @@ export class Projector {
   readonly #run = new RunFold();
   readonly #raft = new RaftFold();
   readonly #truncated = new TruncatedEntries();
+  readonly #recent = new RecentEntries();
   readonly #topic = new TopicHistory();
   readonly #flights = new FlightViews();
   /** Cached by identity: an interrupted write is replaced by a new object. */
@@ -220,6 +222,7 @@ export class Projector {
       }
       if (!isFollowed) continue;
       this.#truncated.observe(event, event.id === this.#step.startId);
+      this.#recent.observe(event, this.#step, context);
       this.#writeLabels.observe(event, context);
       this.#raft.observe(event, context.followed);
       context.observe(event);
@@ -440,7 +443,10 @@ export class Projector {
     const leader = logs.find(({ process }) => process === leaderProcess) ?? null;
     const progress = status?.progress ?? [];
     return {
-      log: logHeadView(firstIndex, logs, leader, this.#followedCommands, context),
+      log: {
+        ...logHeadView(firstIndex, logs, leader, this.#followedCommands, context),
+        recent: this.#recent.view(logs, leader, this.#followedCommands, context),
+      },
       logs: byName(processes, ({ node }, at) => {
         const known = progress.find(({ id }) => id === node) ?? null;
         const torn = this.#writeLabels.tornEntries(node);

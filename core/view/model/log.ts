@@ -9,6 +9,39 @@ export interface LogHeadView {
   readonly columns: readonly LogColumnView[];
   /** The leader of each term that has an entry in the window. */
   readonly leaders?: Readonly<Record<number, string>>;
+  readonly recent?: RecentEntriesView;
+}
+
+/** The entries since the last action, including those before the window. */
+export interface RecentEntriesView {
+  /** The commit index at the time of that action. */
+  readonly afterIndex: number;
+  /** Whether the user has yet to act, in which case `effects` is empty. */
+  readonly isSetup: boolean;
+  /** Sorted by their first index. */
+  readonly groups: readonly EntryGroupView[];
+  /** The latest change of each part of each partition, sorted by index. */
+  readonly effects: readonly EntryEffectView[];
+}
+
+/** Entries that do the same thing, such as removing n1 from an ISR. They need not be adjacent. */
+export interface EntryGroupView {
+  readonly indexes: readonly number[];
+  /** The command in one word. */
+  readonly word: string;
+  /** A few words, in parts. The second part may be of any length, such as a topic's name. */
+  readonly text: readonly [start: string, name?: string, end?: string];
+  /** Where room is short, the groups with the highest weight stay. */
+  readonly weight: number;
+  readonly isCommitted: boolean;
+}
+
+/** A change that an applied entry of the metadata log made to a partition. */
+export interface EntryEffectView {
+  readonly index: number;
+  readonly atUs: number;
+  readonly partition: string;
+  readonly part: "leader" | "isr" | "replicas";
 }
 
 /** The heading of one index of the followed Raft log, shared by the rows of all nodes. */

@@ -1,0 +1,90 @@
+import { expect, test } from "vitest";
+import { scriptedRun } from "../../sim/story/scriptedRun.ts";
+import { createWorld } from "../../sim/world/world.ts";
+import type { RecentEntriesView } from "../model/log.ts";
+import { Projector } from "../project.ts";
+
+/** The script's first action sets up the scenario. */
+function recentAfter(script: string, followed: string | null = null): RecentEntriesView {
+  const { run, endsAtUs } = scriptedRun(script);
+  const projector = new Projector();
+  projector.follow(followed);
+  projector.setupActions.add(run.actions[0]!);
+  const world = createWorld(run, { onEvent: projector.onEvent, followedGroup: followed });
+  world.runUntil(endsAtUs);
+  return projector.project(world).log.recent!;
+}
+
+const captions = ({ groups }: RecentEntriesView): readonly string[] =>
+  groups.map(
+    ({ indexes, text, isCommitted }) =>
+      `${indexes.join()} ${text.join("")}${isCommitted ? "" : "?"}`,
+  );
+
+const effects = (recent: RecentEntriesView): readonly string[] =>
+  recent.effects.map(({ index, partition, part }) => `${index} ${partition} ${part}`);
+
+const cluster = (options = "", topic = "partitionCount=3"): string =>
+  `cluster seed=1042 ${options}\nrun until=2s\ncreateTopic orders ${topic}\nrun until=5950ms`;
+
+test("a failover is a fence, a new leader and the ISRs, each with what it changed", () => {
+  const recent = recentAfter(`${cluster()}\nkill n1\nrun 5s`);
+  expect(recent.afterIndex).toBe(11);
+  expect(captions(recent)).toEqual([
+    "12 Fence n1",
+    "13 orders-0: leader n2",
+    "14,15,16 3 ISRs without n1",
+  ]);
+  expect(effects(recent)).toEqual([
+    "13 orders-0 leader",
+    "14 orders-1 isr",
+    "15 orders-2 isr",
+    "16 orders-0 isr",
+  ]);
+});
+
+test("an entry that is not committed has no effect", () => {
+  const recent = recentAfter(`${cluster()}\nkill n1\nrun until=7520ms`);
+  expect(captions(recent)).toContain("13 orders-0: leader n2?");
+  expect(effects(recent)).toEqual([]);
+});
+
+test("the scenario's own entries have captions but no effects", () => {
+  const recent = recentAfter(cluster());
+  expect(captions(recent)).toEqual(["8 Create orders", "9,10,11 3 partitions get replicas"]);
+  expect(recent).toMatchObject({ isSetup: true, effects: [] });
+});
+
+test("the next action starts again from nothing", () => {
+  const script = `${cluster()}\nkill n1\nrun 5s\nproduce orders 0 key=a value=1\nrun 1s`;
+  expect(recentAfter(script)).toEqual({ afterIndex: 16, isSetup: false, groups: [], effects: [] });
+});
+
+test("the end of a move changes the leader and the ISR, which its command does not name", () => {
+  const recent = recentAfter(
+    `${cluster("nodeCount=4", "")}\nadmin reassign orders-0 2,3,4\nrun 3s`,
+  );
+  const end = recent.groups.at(-1)!;
+  expect(end.text.join("")).toBe("orders-0: end of move");
+  expect(effects(recent).toSorted()).toEqual(
+    ["isr", "leader", "replicas"].map((part) => `${end.indexes[0]} orders-0 ${part}`),
+  );
+});
+
+test("a failover of 100 partitions is three groups", () => {
+  const start = cluster("", "partitionCount=100");
+  const recent = recentAfter(`${start}\nkill n1\nrun 5s`);
+  expect(recent.groups.map(({ text }) => text.join(""))).toEqual([
+    "Fence n1",
+    "34 new leaders",
+    "100 ISRs without n1",
+  ]);
+});
+
+test("an entry of a partition's group is the record, with its offset", () => {
+  const start = cluster("", "replicationMode=raft");
+  const script = `${start}\nproduce orders 0 key=a value=1\nrun 1s\nproduce orders 0 key=b value=2\nrun 1s`;
+  expect(captions(recentAfter(script, "orders-0"))).toEqual([
+    expect.stringMatching(/^\d+ Record b at offset 1$/),
+  ]);
+});
