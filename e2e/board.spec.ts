@@ -19,7 +19,11 @@ test("the board shows a failover in every row and column, and arrow keys reach i
   await cluster.runUntil(
     async () => (await column("orders-0").getByText("Out of ISR").count()) > 0,
   );
-  await expect(column("orders-0").getByRole("button", { name: /^Why\? .*n2: / })).toBeVisible();
+  const whys = partitions.getByRole("button", { name: /^Why\?/ });
+  await page.mouse.move(0, 0);
+  await expect(whys).toHaveCount(0);
+  await column("orders-0").getByText("Out of ISR").hover();
+  await expect(whys).toHaveAccessibleName(/^Why\? orders-0 on n2: /);
   await expect(cluster.region("Log")).toContainText("term 2");
 
   await page.getByRole("button", { name: "Log of n1" }).focus();
@@ -28,4 +32,18 @@ test("the board shows a failover in every row and column, and arrow keys reach i
   await page.keyboard.press("Enter");
   await expect(page).toHaveURL(/select=ready(:|%3A)n1/);
   await expect(cluster.entries("n1").last()).toHaveAccessibleName(/ of term 2 on n1, /);
+});
+
+test("a column marks the records that it has no room for", async ({ cluster }) => {
+  await cluster.open("?scenario=three-brokers&paused=1");
+  const column = cluster.region("Partitions").getByRole("group", { name: /^orders-0, high/ });
+  const piles = column.getByTitle(/earlier record/);
+  for (const key of ["a", "b", "c"]) {
+    await expect(piles).toHaveCount(0);
+    await cluster.produce({ partition: "orders-0", key, value: "v" });
+    await cluster.runFor(1);
+  }
+  await expect(piles).toHaveText(["b", "b", "b"]);
+  await expect(piles.first()).toHaveAttribute("title", "offset 1: b=v; earlier records: 1");
+  await expect(column.getByText("…")).toBeVisible();
 });

@@ -10,7 +10,7 @@ import type { CellLook } from "../marks/Cell.tsx";
 import { Pennant } from "../marks/Pennant.tsx";
 import { memberRole } from "../partition/memberRole.ts";
 import { nodeSet, partitionSentence, replicaSentence } from "./labels.ts";
-import { Choice, RECENT_US, recordText, Tile, useSelect } from "./marks.tsx";
+import { Choice, recordText, Tile, useSelect } from "./marks.tsx";
 
 type Note = readonly [tone: "plain" | "warn" | "bad", text: string];
 
@@ -30,12 +30,6 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
   const lostCount = useView(
     ({ world }) => world?.losses.filter((one) => one.partition === name).length ?? 0,
   );
-  const changed = useView(({ world }) => {
-    const change = world?.partitions[name]?.lastChange;
-    return change !== undefined && (world?.nowUs ?? 0) - change.atUs < RECENT_US
-      ? change.node
-      : null;
-  });
   if (partition === undefined) return null;
   const { highWatermark, replicaLogs, isr } = partition;
   const selection = { kind: "partition", partition: name } as const;
@@ -70,7 +64,7 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
               <span>High watermark</span> <b>{countText(highWatermark)}</b>
             </span>
             <div className="board-indexes board-records" aria-hidden="true">
-              <span />
+              <span>{replicaLogs.some((log) => countBefore(offsets[0]!, log) > 0) ? "…" : ""}</span>
               {offsets.map((offset) => (
                 <span key={offset}>{offset >= 0 && offset < end && end <= 1000 ? offset : ""}</span>
               ))}
@@ -83,7 +77,7 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
         return log === undefined ? (
           <div key={node} className="board-slot" />
         ) : (
-          <Replica key={node} partition={partition} log={log} hasChanged={node === changed} />
+          <Replica key={node} partition={partition} log={log} />
         );
       })}
       <div className="board-foot">
@@ -136,18 +130,16 @@ function partitionNote(partition: PartitionView, lostCount: number): Note {
 interface ReplicaProps {
   readonly partition: PartitionView;
   readonly log: ReplicaLogView;
-
-  readonly hasChanged: boolean;
 }
 
-function Replica({ partition, log, hasChanged }: ReplicaProps): ReactNode {
+function Replica({ partition, log }: ReplicaProps): ReactNode {
   const { name, highWatermark, isr } = partition;
   const label = replicaSentence(partition, log);
   const [tone, note] = replicaNote(partition, log);
   const more = log.logEndOffset - highWatermark - 1;
   return (
     <div
-      className={`board-slot ${isr.includes(log.node) ? "in-isr" : ""} ${hasChanged ? "" : "offers-why"}`}
+      className={`board-slot offers-why ${isr.includes(log.node) ? "in-isr" : ""}`}
       role="group"
       aria-label={label}
     >
@@ -157,7 +149,9 @@ function Replica({ partition, log, hasChanged }: ReplicaProps): ReactNode {
         {more > 0 ? <span className="board-more">+{countText(more)}</span> : null}
       </div>
       <span className={`board-note tone-${tone}`}>{note}</span>
-      <WhyButton subject={`replica:${name}:${log.node}`} fact={`${name} on ${label}`} />
+      {note === "" ? null : (
+        <WhyButton subject={`replica:${name}:${log.node}`} fact={`${name} on ${label}`} />
+      )}
     </div>
   );
 }
@@ -168,21 +162,27 @@ const shownOffsets = ({ highWatermark }: PartitionView): readonly number[] => [
   highWatermark,
 ];
 
-/** A replica's records around the high watermark. */
-export function Records({ partition, log }: Omit<ReplicaProps, "hasChanged">): ReactNode {
+const countBefore = (offset: number, log: ReplicaLogView): number =>
+  Math.min(offset, log.logEndOffset) - log.logStartOffset;
+
+/** A replica's records around the high watermark. The first lies on a pile of the earlier ones. */
+export function Records({ partition, log }: ReplicaProps): ReactNode {
   const { name, replicaLogs } = partition;
   const leader = replicaLogs.find(({ role }) => role === "leader");
-  return shownOffsets(partition).map((offset) => {
+  return shownOffsets(partition).map((offset, at) => {
     const record = log.records.find((one) => one.offset === offset);
     const look = recordLook(offset, record, log, leader, partition.leaderEpoch);
     if (look === null) return <span key={offset} />;
     const isMarker = record?.transaction === "marker";
+    const earlier = at === 0 ? countBefore(offset, log) : 0;
+    const pile = earlier > 0 ? `; earlier records: ${countText(earlier)}` : "";
     return (
       <Tile
         key={offset}
         look={look}
         hue={isMarker ? "ink" : "record"}
-        title={`offset ${offset}${record ? `: ${record.key}=${record.value}` : ""}`}
+        className={earlier > 0 ? "is-pile" : ""}
+        title={`offset ${offset}${record ? `: ${record.key}=${record.value}` : ""}${pile}`}
         data-ref={`record:${name}:${offset}`}
       >
         {record === undefined ? "" : isMarker ? record.value[0] : recordText(record)}
