@@ -47,3 +47,5 @@ export { utf8Decode, utf8Encode } from "./utf8.ts";
 export { readVarint, writeVarint } from "./varint.ts";
 export type { Branded } from "./ids.ts";
 export { isEqual } from "./isEqual.ts";
+export { isLinkCut } from "./links.ts";
+export type { CutLinks } from "./links.ts";

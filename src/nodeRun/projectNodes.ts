@@ -1,4 +1,4 @@
-import { nodeId, nodeName } from "@chronik/core/base";
+import { isLinkCut, nodeId, nodeName } from "@chronik/core/base";
 import {
   completedStep,
   type Conditions,
@@ -156,7 +156,7 @@ function nodeView(
     (other) => other.state.term === term && other.state.voted_for === name,
   );
   const isCutFrom = (other: RecordedNode): boolean =>
-    faults.cuts.some(({ nodes }) => nodes.includes(node) !== nodes.includes(other.node));
+    isLinkCut({ cuts: faults.cuts }, node, other.node);
   return {
     name,
     id: node,

@@ -1,3 +1,4 @@
+import { isLinkCut } from "../../base/links.ts";
 import { nodeId } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { splitChance } from "../world/chance.ts";
@@ -134,8 +135,7 @@ export class LinkFaults {
 
   #applyTo({ from, to, link, lossChance, fault }: Direction): void {
     const { latencyMinUs, latencyMaxUs } = this.#settings;
-    const isCutOff = this.#cuts.some(({ nodes }) => nodes.includes(from) !== nodes.includes(to));
-    link.isCut = isCutOff || (fault?.isCut ?? false);
+    link.isCut = isLinkCut(this, from, to);
     link.latencyMinUs = latencyMinUs + (fault?.extraLatencyUs ?? 0);
     link.latencyMaxUs = latencyMaxUs + (fault?.extraLatencyUs ?? 0);
     // A lossless link draws no random numbers, so that stored runs replay unchanged.

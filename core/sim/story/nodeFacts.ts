@@ -1,3 +1,4 @@
+import { isLinkCut } from "../../base/links.ts";
 import { nodeName } from "../../base/format.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
@@ -94,9 +95,7 @@ function raftFact(broker: Broker, name: string, isRunning: boolean): string | nu
 /** The running nodes on this node's side of all network partitions, including itself. */
 function sideOf({ processes, cuts }: World, { node }: Process): readonly Process[] {
   return processes.filter(
-    (other) =>
-      other.state === "running" &&
-      cuts.every(({ nodes }) => nodes.includes(node) === nodes.includes(other.node)),
+    (other) => other.state === "running" && !isLinkCut({ cuts }, node, other.node),
   );
 }
 

@@ -1,3 +1,4 @@
+import { isLinkCut } from "../../base/links.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { BrokerEvent, RoleCause } from "../../broker/event.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
@@ -7,11 +8,12 @@ import type { WorldEvent } from "../../sim/world/worldEvent.ts";
 import type { LeaderProposed } from "../decisions/leaderReason.ts";
 import { noteRecords } from "./lostRecords.ts";
 import type { TakenRecords } from "./lostRecords.ts";
+import { obstacleTo } from "./reach.ts";
 import type { LogHistoryView } from "../model/log.ts";
 import type { PartitionView } from "../model/partition.ts";
 import type { DiskChange } from "../model/node.ts";
 import { isMajority } from "../narration/majority.ts";
-import type { Configuration } from "../narration/majority.ts";
+import type { Camp, Configuration } from "../narration/majority.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { TopicPartition } from "../narration/richText.ts";
 
@@ -85,9 +87,9 @@ export class EventContext {
   /** The leader of each term. */
   readonly leaders = new Map<number, NodeId>();
   /** Groups of nodes that are partitioned from the rest. */
-  cuts: readonly (readonly number[])[] = [];
-  /** Disconnected link directions, such as "1>2". */
-  readonly #cutLinks = new Set<string>();
+  cuts: readonly { readonly nodes: readonly number[] }[] = [];
+  /** The latest setting of each link direction that has been changed. */
+  links: readonly { readonly from: number; readonly to: number; readonly isCut: boolean }[] = [];
   /** Nodes that have campaigned since the last leader was elected, in order. */
   campaigners: number[] = [];
   /** Every action kind used so far. */
@@ -108,7 +110,13 @@ export class EventContext {
   #allAtUs = -1;
   readonly #requestedSnapshots = new Set<number>();
   /** Votes from the last two terms. */
-  #votes: { term: number; candidate: number; voter: number; granted: boolean }[] = [];
+  #votes: {
+    term: number;
+    candidate: number;
+    voter: number;
+    granted: boolean;
+    isLogStale?: boolean;
+  }[] = [];
   /** The send time of each candidate's last lost vote request. */
   readonly #lostVotesAtUs = new Map<number, number>();
 
@@ -176,17 +184,20 @@ export class EventContext {
     return [...this.nodes].filter(([, node]) => node.running).map(([id]) => id);
   }
 
-  /** Whether messages pass in both directions. */
-  canReach(from: number, to: number): boolean {
-    if (this.#cutLinks.has(`${from}>${to}`) || this.#cutLinks.has(`${to}>${from}`)) return false;
-    return this.cuts.every((group) => group.includes(from) === group.includes(to));
+  /** Whether the network passes messages in both directions, whatever the state of the nodes. */
+  isConnected(node: number, peer: number): boolean {
+    return !this.#hasObstacle(node, peer, false);
   }
 
-  /** Returns the running, unpaused nodes that can exchange messages with `from`, including `from`. */
+  /** Returns the nodes that can exchange messages with `from`, including `from` unless it is halted. */
   reachableFrom(from: number): number[] {
-    return this.runningNodes().filter(
-      (to) => !this.node(to).isPaused && (to === from || this.canReach(from, to)),
-    );
+    return [...this.nodes]
+      .filter(([to, { running, isPaused }]) => !this.#hasObstacle(from, to, !running || isPaused))
+      .map(([to]) => to);
+  }
+
+  #hasObstacle(node: number, peer: number, isHalted: boolean): boolean {
+    return obstacleTo(node, peer, isHalted, (from, to) => isLinkCut(this, from, to));
   }
 
   /** Whether `from` can exchange messages with a majority of voters, counting itself if it is a voter. */
@@ -228,6 +239,22 @@ export class EventContext {
       .filter((v) => v.term === term && v.granted && v.candidate !== candidate)
       .map((v) => v.candidate);
     return [...new Set(others)].sort((a, b) => a - b);
+  }
+
+  /** The support for `candidate` and for each of its rivals in `term`. */
+  camps(candidate: number, term: number): Camp[] {
+    const candidates = [candidate, ...this.rivals(candidate, term)];
+    const votesFor = (one: number): number[] => [one, ...this.voters(one, term, true)];
+    const voted = candidates.flatMap(votesFor);
+    const staleLogs = this.#votes.filter((v) => v.term === term && v.isLogStale);
+    return candidates.map((one) => ({
+      configuration: this.configurationOf(one),
+      votes: votesFor(one),
+      undecided: [
+        ...this.reachableFrom(one).filter((voter) => !voted.includes(voter)),
+        ...staleLogs.filter((v) => v.candidate === one).map((v) => v.voter),
+      ],
+    }));
   }
 
   /** Returns the reason this ISR was proposed, or null if unknown. */
@@ -279,23 +306,24 @@ export class EventContext {
     }
     if (action.kind === "setLink") this.#setLink(action);
     if (action.kind === "cut") {
-      this.cuts = [...this.cuts, action.nodes];
+      this.cuts = [...this.cuts, { nodes: action.nodes }];
     } else if (action.kind === "heal") {
       const healed = action.nodes;
       this.cuts =
         healed === undefined
           ? []
           : this.cuts
-              .map((group) => group.filter((node) => !healed.includes(node)))
-              .filter((group) => group.length > 0);
+              .map(({ nodes }) => ({ nodes: nodes.filter((node) => !healed.includes(node)) }))
+              .filter(({ nodes }) => nodes.length > 0);
     }
   }
 
   #setLink({ from, to, bothWays, isCut }: Extract<Action, { kind: "setLink" }>): void {
-    for (const way of [`${from}>${to}`, ...(bothWays ? [`${to}>${from}`] : [])]) {
-      if (isCut) this.#cutLinks.add(way);
-      else this.#cutLinks.delete(way);
-    }
+    const set = [{ from, to, isCut }, ...(bothWays ? [{ from: to, to: from, isCut }] : [])];
+    const kept = this.links.filter(
+      (old) => !set.some((link) => link.from === old.from && link.to === old.to),
+    );
+    this.links = [...kept, ...set];
   }
 
   #startNode(node: NodeId): void {
@@ -351,6 +379,7 @@ export class EventContext {
           candidate: event.candidate,
           voter: id,
           granted: event.kind === "voteGranted",
+          isLogStale: event.kind === "voteRefused" && event.reason === "logNotUpToDate",
         });
         // A candidate's vote for itself has no event, and shows only when it rejects a rival.
         if (

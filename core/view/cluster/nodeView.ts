@@ -1,3 +1,4 @@
+import { isLinkCut } from "../../base/links.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import { maxElectionTicksOf } from "../../raft/config.ts";
@@ -153,13 +154,9 @@ export const longestTicks = ({ options }: Timing): number => maxElectionTicksOf(
 
 function isIsolated(world: WorldSource, node: NodeId): boolean {
   if (world.cuts.length === 0 && world.links.length === 0) return false;
-  const isCutBy = (from: NodeId, to: NodeId): boolean =>
-    world.links.some((link) => link.isCut && link.from === from && link.to === to);
   return world.processes.every(
     ({ node: other }) =>
-      other === node ||
-      (isCutBy(node, other) && isCutBy(other, node)) ||
-      world.cuts.some((cut) => cut.nodes.includes(node) !== cut.nodes.includes(other)),
+      other === node || (isLinkCut(world, node, other) && isLinkCut(world, other, node)),
   );
 }
 

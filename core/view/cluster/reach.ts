@@ -1,17 +1,20 @@
+import { isLinkCut } from "../../base/links.ts";
 import { isActive } from "../narration/status/sceneWords.ts";
 import type { Scene } from "../narration/status/sentence.ts";
 import type { NodeView } from "../model/node.ts";
 
-/** Whether messages can get from one node to another, even over a lossy link. */
-export function reaches({ cuts, links }: Scene, from: string, to: string): boolean {
-  if (from === to) return true;
-  if (cuts.some(({ nodes }) => nodes.includes(from) !== nodes.includes(to))) return false;
-  return !links.some((link) => link.isCut && link.from === from && link.to === to);
+/**
+ * What keeps `node` from reaching `peer`: that the peer is `halted` (down, paused or out of service), or a cut
+ * in either direction. A lossy link is no obstacle. An obstacle is the fault to blame, or just `true`.
+ */
+export function obstacleTo<Node, Obstacle>(
+  node: Node,
+  peer: Node,
+  halted: Obstacle,
+  cutOf: (from: Node, to: Node) => Obstacle,
+): Obstacle {
+  return halted || cutOf(node, peer) || cutOf(peer, node);
 }
-
-/** Whether messages can pass in both directions. */
-const canTalk = (scene: Scene, a: string, b: string): boolean =>
-  reaches(scene, a, b) && reaches(scene, b, a);
 
 /**
  * Returns the active voters that can exchange messages with the leader, including the leader if it is a
@@ -22,7 +25,10 @@ export function reachableVoters(
   leader: string,
   voters: readonly NodeView[],
 ): NodeView[] {
-  return voters.filter((node) => isActive(node) && canTalk(scene, leader, node.name));
+  return voters.filter(
+    (node) =>
+      !obstacleTo(leader, node.name, !isActive(node), (from, to) => isLinkCut(scene, from, to)),
+  );
 }
 
 /** Why a node is unavailable to the leader, in the order used in sentences. */
@@ -40,8 +46,7 @@ export function faultOf(scene: Scene, node: NodeView, leader: string): NodeFault
   if (node.process !== "running") return "down";
   if (node.isPaused) return "paused";
   if (node.isOutOfService) return "out of service";
-  const there = reaches(scene, leader, node.name);
-  const back = reaches(scene, node.name, leader);
-  if (there && back) return null;
-  return there || back ? "partly reachable" : "unreachable";
+  const isCutThere = isLinkCut(scene, leader, node.name);
+  if (isCutThere !== isLinkCut(scene, node.name, leader)) return "partly reachable";
+  return isCutThere ? "unreachable" : null;
 }

@@ -5,7 +5,7 @@ import type { MemberProcess } from "./followedGroup.ts";
 /** The part of `EventContext` that knows the network's faults. */
 interface Reach {
   effectiveLeader(): number | null;
-  canReach(from: number, to: number): boolean;
+  isConnected(node: number, peer: number): boolean;
 }
 
 /**
@@ -19,7 +19,7 @@ export function leaderOf(
   const working = context?.effectiveLeader() ?? null;
   const running = processes.filter(
     ({ state, node }) =>
-      state === "running" && (working === null || context?.canReach(working, node)),
+      state === "running" && (working === null || context?.isConnected(working, node)),
   );
   const term = Math.max(0, ...running.map(({ broker }) => broker?.raft?.term ?? 0));
   return (

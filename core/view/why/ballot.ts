@@ -4,6 +4,7 @@ import type { Message } from "../../raft/message.ts";
 import type { RaftDecision } from "../../raft/trace.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
 import { reasonFor, voteText } from "../decisions/decisions.ts";
+import { type Camp, isSplitVote } from "../narration/majority.ts";
 import {
   joined,
   nodeName,
@@ -216,23 +217,36 @@ export function splitVote(
   { start, end, isPreVote, votes, voters }: Ballot,
 ): Reasons | null {
   const { term } = start.event;
-  const reasons = new Set(
-    votes.map(({ verdict }) => verdict?.kind === "voteRejected" && verdict.reason),
-  );
-  if (isPreVote || !reasons.has("alreadyVoted") || reasons.has("logNotUpToDate")) return null;
+  if (isPreVote || !votes.some((vote) => isRejectedAs(vote, "alreadyVoted"))) return null;
   const rivals = candidatesOf(past, term);
-  const cast = past.all("voteGranted", ({ event }) => !event.preVote && event.term === term);
-  const camps = rivals.map(({ node }) => [
-    ...new Set([node, ...cast.flatMap((one) => (one.event.candidate === node ? one.node : []))]),
-  ]);
-  if (rivals.some((one, at) => voters.isMajority(camps[at]!) || isOpen(ballotOf(past, one))))
-    return null;
-  const shares = rivals.map(({ node }, at) => say`${camps[at]!.length} for ${nodeNoun(node)}`);
+  const camps = rivals.map((one) => campOf(past, ballotOf(past, one)));
+  if (!isSplitVote(camps)) return null;
+  const shares = rivals.map(
+    ({ node }, at) => say`${camps[at]!.votes.length} for ${nodeNoun(node)}`,
+  );
   return [
     tell`The vote in ${termNoun(term)} ${end === null ? "is" : "was"} split: ${joined(shares)}`,
     tell`A node votes only once per term, and no candidate got a majority of the ${voters.all.length} voters`,
   ];
 }
+
+function campOf(past: Past, { start, end, votes, voters }: Ballot): Camp {
+  const cast = past.all(
+    "voteGranted",
+    ({ event }) =>
+      !event.preVote && event.term === start.event.term && event.candidate === start.node,
+  );
+  const isUndecided = (vote: Vote): boolean =>
+    isRejectedAs(vote, "logNotUpToDate") || (end === null && vote.state === "pending");
+  return {
+    configuration: voters.configuration,
+    votes: [...new Set([start.node, ...cast.map(({ node }) => node)])],
+    undecided: votes.filter(isUndecided).map(({ voter }) => voter),
+  };
+}
+
+const isRejectedAs = ({ verdict }: Vote, reason: "alreadyVoted" | "logNotUpToDate"): boolean =>
+  verdict?.kind === "voteRejected" && verdict.reason === reason;
 
 /** Null unless the round ended before a request and its response could cross a slow link. */
 export function slowRoundTrip({ start, end, votes }: Ballot): Finding | null {

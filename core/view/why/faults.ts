@@ -1,3 +1,4 @@
+import { isLinkCut } from "../../base/links.ts";
 import type {
   Action,
   ActionOf,
@@ -234,9 +235,9 @@ export class Faults {
     );
   }
 
-  /** The fault that keeps two nodes from exchanging messages, in either direction. */
-  cutBetween(one: number, other: number): Fault | null {
-    return this.#inForce("cut", one, other) ?? this.#inForce("cut", other, one);
+  /** The fault that now cuts one direction of a link. */
+  cutOf(from: number, to: number): Fault | null {
+    return this.#inForce("cut", from, to);
   }
 
   /** The fault that has lost a message, or null. */
@@ -409,7 +410,7 @@ class FaultLog {
     for (const { event, nodes } of this.#cuts) {
       for (const [from, to] of LINKS) {
         const key = `cut ${event.id} ${from}>${to}`;
-        const isCut = nodes.includes(from) !== nodes.includes(to);
+        const isCut = isLinkCut({ cuts: [{ nodes }] }, from, to);
         if (isCut !== this.#open.has(key)) this.set(key, change, isCut ? "cut" : null, from, to);
       }
     }

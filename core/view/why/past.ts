@@ -1,3 +1,4 @@
+import { obstacleTo } from "../cluster/reach.ts";
 import { groupBy } from "../../base/groupBy.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
@@ -234,7 +235,9 @@ export class Past {
 
   /** The fault that now keeps `node` from exchanging messages with `peer`. */
   obstacle(node: number, peer: number): Fault | null {
-    return this.faultOn(peer, "down", "paused") ?? this.faults.cutBetween(node, peer);
+    return obstacleTo(node, peer, this.faultOn(peer, "down", "paused"), (from, to) =>
+      this.faults.cutOf(from, to),
+    );
   }
 
   isHandled(message: Delivery): message is Handled {

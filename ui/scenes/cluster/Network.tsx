@@ -1,3 +1,4 @@
+import { isLinkCut } from "@chronik/core/base";
 import type { CutView, LinkView } from "@chronik/core/view";
 import { memo, useMemo } from "react";
 import type { ReactNode } from "react";
@@ -62,10 +63,7 @@ export const Links = memo(function Links(props: LinksProps): ReactNode {
     const isFaulty = faults.some((one) =>
       [one.from, one.to].every((end) => end === from || end === to),
     );
-    const isIdle =
-      down.includes(from) ||
-      down.includes(to) ||
-      cuts.some(({ nodes }) => nodes.includes(from) !== nodes.includes(to));
+    const isIdle = down.includes(from) || down.includes(to) || isLinkCut({ cuts }, from, to);
     const look = isFaulty ? "faulty" : !isDrawn(from, to) ? "hidden" : isIdle ? "idle" : "up";
     const d = pathOf(laneBetween(from, to));
     return (

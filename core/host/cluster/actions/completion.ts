@@ -1,4 +1,5 @@
 /** Checks of whether an action's work is done. Each returns why it is not, and throws if it has failed. */
+import { isLinkCut } from "../../../base/links.ts";
 import { nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { Broker } from "../../../broker/index.ts";
@@ -21,9 +22,7 @@ export function isServing(node: number): Check {
     const { majority } = world;
     const [other] = majority;
     if (other === undefined) return null;
-    if (world.cuts.some(({ nodes }) => nodes.includes(broker.id) !== nodes.includes(other.id))) {
-      return null;
-    }
+    if (isLinkCut({ cuts: world.cuts }, broker.id, other.id)) return null;
     throwIfRemoved(broker, other);
     if (broker.outOfService !== null) return `n${node} is out of service. ${broker.outOfService}`;
     for (const observer of majority) {

@@ -15,7 +15,7 @@ import {
   say,
   termNoun,
 } from "../richText.ts";
-import { isMajority, majorityText } from "../majority.ts";
+import { isMajority, isSplitVote, majorityText } from "../majority.ts";
 import type { Noun } from "../richText.ts";
 import type { EventContext, NodeContext } from "../../cluster/eventContext.ts";
 import type { RichText } from "../../model/text.ts";
@@ -205,8 +205,8 @@ function electionFailedReason(
   context: EventContext,
 ): RichText {
   const refused = context.voters(node, lostTerm, false);
-  const rivals = context.rivals(node, lostTerm);
-  if (rivals.length > 0) return say`The vote was split: other votes went to ${nodeList(rivals)}.`;
+  if (isSplitVote(context.camps(node, lostTerm)))
+    return say`The vote was split: other votes went to ${nodeList(context.rivals(node, lostTerm))}.`;
   if (refused.length > 0) return say`${nodeList(refused)} did not grant its vote request.`;
   if (event.cause === "higherTerm") return say`It learned of the newer ${termNoun(event.term)}.`;
   return say`Too few votes arrived in time; it needs ${majorityText(context.configurationOf(node))}.`;

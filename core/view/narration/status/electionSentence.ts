@@ -1,9 +1,9 @@
 import { majorityOf } from "../../../metadata/majority.ts";
-import { JOINT_RULE } from "../majority.ts";
+import { isMajority, isSplitVote, JOINT_RULE } from "../majority.ts";
 import { count, joined, nameNoun, nodeName, say, seconds, termNoun } from "../richText.ts";
 import {
+  campsOf,
   configurationOf,
-  formMajority,
   isActive,
   isJoint,
   nameList,
@@ -93,7 +93,7 @@ export function tally(scene: Scene, node: NodeView | undefined): Sentences | nul
   const { voters, votersOutgoing } = configurationOf(scene, node);
   if (votersOutgoing !== undefined) {
     const old = votersOutgoing.filter((id) => node.votes[nodeName(id)] === "granted");
-    const lacking = old.length < majorityOf(votersOutgoing.length) ? "old" : "new";
+    const lacking = isMajority({ voters: votersOutgoing, learners: [] }, old) ? "new" : "old";
     return {
       what: say`${has}, but too few from the ${lacking} voters.`,
       why: say`${JOINT_RULE}`,
@@ -111,23 +111,14 @@ export function tally(scene: Scene, node: NodeView | undefined): Sentences | nul
   };
 }
 
-/** Describes a term in which every available voter has voted, and no candidate has a majority. */
+/** Describes the current term if its vote is split. */
 export function splitVote(scene: Scene): Sentences | null {
   const { term, leader } = scene.summary;
-  const voted = votersOf(scene).filter((node) => node.term === term && node.votedFor !== null);
-  if (
-    leader !== null ||
-    votersOf(scene).some((node) => isActive(node) && !node.isolated && !voted.includes(node))
-  )
-    return null;
-  const camps = voted
-    .filter(({ name, votedFor }) => name === votedFor)
-    .map((node) => ({ node, voters: voted.filter(({ votedFor }) => votedFor === node.name) }));
-  if (camps.length < 2 || camps.some(({ node, voters }) => formMajority(scene, voters, node)))
-    return null;
+  const camps = campsOf(votersOf(scene), term, (candidate) => configurationOf(scene, candidate));
+  if (leader !== null || !isSplitVote(camps)) return null;
   return {
     what: say`The vote in ${termNoun(term)} is split.`,
-    why: say`${joined(camps.map(({ node, voters }) => say`${nameNoun(node.name)} got ${count(voters.length, "vote", "votes")}`))}, so no candidate has a majority.`,
+    why: say`${joined(camps.map(({ name, votes }) => say`${nameNoun(name)} got ${count(votes.length, "vote", "votes")}`))}, so no candidate has a majority.`,
     subject: `election:${term}`,
   };
 }

@@ -1,8 +1,8 @@
+import { isLinkCut } from "../../../base/links.ts";
 import { READY_STAGE_TITLES } from "../../../broker/io.ts";
 import type { ReadyStage } from "../../../broker/io.ts";
 import { flightLabel } from "../flightLabel.ts";
 import { milliseconds, nameNoun, say, seconds } from "../richText.ts";
-import { reaches } from "../../cluster/reach.ts";
 import { nodesOf } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import type { LinkView } from "../../model/network.ts";
@@ -77,7 +77,7 @@ export function faultyLink(scene: Scene): Sentences | null {
 function cutReason(scene: Scene, { from, to }: LinkView) {
   const { leader } = scene.summary;
   const [a, b] = [nameNoun(from), nameNoun(to)];
-  if (!reaches(scene, to, from)) return say`The other direction is down as well.`;
+  if (isLinkCut(scene, to, from)) return say`The other direction is down as well.`;
   if (leader === from) {
     return say`${b} gets no heartbeats from ${a}, so its election timer expires, although it can still reach ${a}.`;
   }

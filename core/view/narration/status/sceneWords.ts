@@ -1,5 +1,5 @@
 import { isMajority } from "../majority.ts";
-import type { Configuration } from "../majority.ts";
+import type { Camp, Configuration } from "../majority.ts";
 import { atStart, entryNoun, joined, nameNoun, termNoun } from "../richText.ts";
 import type { Noun } from "../richText.ts";
 import type { Scene } from "./sentence.ts";
@@ -40,6 +40,26 @@ export const formMajority = (
     configurationOf(scene, counter),
     nodes.map(({ id }) => id),
   );
+
+/** The candidates of a term, with the votes that the voters have stored. */
+export function campsOf(
+  voters: readonly NodeView[],
+  term: number,
+  configurationBy: (candidate: NodeView) => Configuration,
+): readonly (Camp & { readonly name: string })[] {
+  const voted = voters.filter((node) => node.term === term && node.votedFor !== null);
+  const undecided = voters.filter(
+    (node) => isActive(node) && !node.isolated && !voted.includes(node),
+  );
+  return voted
+    .filter(({ name, votedFor }) => name === votedFor)
+    .map((candidate) => ({
+      name: candidate.name,
+      configuration: configurationBy(candidate),
+      votes: voted.filter(({ votedFor }) => votedFor === candidate.name).map(({ id }) => id),
+      undecided: undecided.map(({ id }) => id),
+    }));
+}
 
 export const termOf = (node: NodeView): Noun => termNoun(node.term);
 
