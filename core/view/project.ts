@@ -48,6 +48,7 @@ import { RunFold } from "./cluster/runView.ts";
 import { sentenceView } from "./narration/status/sentence.ts";
 import type { Scene } from "./narration/status/sentence.ts";
 import { Step } from "./narration/status/step.ts";
+import { timelineView } from "./narration/status/timeline.ts";
 import { decisionsSince } from "./decisions/round.ts";
 import type { WorldSource } from "./source.ts";
 import { EventContext } from "./cluster/eventContext.ts";
@@ -239,13 +240,13 @@ export class Projector {
 
   /** Returns the event as the event list shows it. */
   #addToStep(one: WorldEvent, view: EventView | null, context: EventContext): EventView | null {
-    const { id, event } = one;
+    const { event } = one;
     if (
       event.kind === "actionTaken" &&
       event.fault === undefined &&
       !this.continuingActions.has(event.action)
     )
-      this.#step.start(id, event.action, this.setupActions.has(event.action));
+      this.#step.start(one, event, context);
     const isSetup =
       context.group === -1 ||
       (this.#step.isSetup && (context.isManual || event.kind === "actionTaken"));
@@ -259,7 +260,7 @@ export class Projector {
     const step = this.#step;
     const state = this.#isFactual ? factualSentence : this.#brokers.sentence;
     const followed = scene.raft?.followed;
-    if (followed === undefined || this.#isFactual) return sentenceView(scene, step.news, state);
+    if (followed === undefined || this.#isFactual) return sentenceView(scene, step, state);
     const messages = (isManual && !step.isSetup && this.causes?.messages) || [];
     return groupSentence(
       scene,
@@ -283,6 +284,7 @@ export class Projector {
     return {
       ...slices,
       sentence: this.#sentence(scene, context),
+      timeline: context.isManual ? null : timelineView(this.#step, world.nowUs),
       suggestion: this.#brokers.suggest(scene, context.actionKinds, this.#disks),
     };
   }

@@ -31,3 +31,11 @@ export interface SentenceView {
   /** In Manual mode, the main decision of each node that took one in the step, keyed by node name. */
   readonly decided?: Readonly<Record<string, { readonly text: string; readonly tone: Tone }>>;
 }
+
+/** The last action and its most important results so far. It shows their order, and claims no cause. */
+export interface TimelineView {
+  /** The action, followed by at most three results, oldest first. */
+  readonly lines: readonly Pick<EventView, "id" | "atUs" | "what" | "tone">[];
+  /** Whether some time has passed since the action without any important event. */
+  readonly isUneventful: boolean;
+}

@@ -1,7 +1,7 @@
 import type { DiskFaults } from "../../sim/disk/diskFaults.ts";
 import type { BrokerPartView } from "./clients.ts";
 import type { DiskBytesView, DiskView } from "./disk.ts";
-import type { EventView, SentenceView } from "./event.ts";
+import type { EventView, SentenceView, TimelineView } from "./event.ts";
 import type { HistoryView } from "./history.ts";
 import type { LogHeadView, LogRowView, QuorumView } from "./log.ts";
 import type { CutView, FlightView, LinkView, NetworkView } from "./network.ts";
@@ -27,6 +27,8 @@ export interface WorldView extends BrokerPartView {
   readonly nowUs: number;
   readonly summary: SummaryView;
   readonly sentence: SentenceView;
+  /** Null until the user acts, and in Manual mode, where the sentence sums up each step. */
+  readonly timeline?: TimelineView | null;
   readonly suggestion: SuggestionView;
   readonly safety: SafetyView;
   readonly nodeNames: readonly string[];

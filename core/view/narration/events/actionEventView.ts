@@ -1,4 +1,5 @@
 import { actionDescription } from "../../../sim/actions/actions.ts";
+import type { ActionDescription } from "../../../sim/actions/actions.ts";
 import type { SimulationEvent } from "../../../sim/world/worldEvent.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { flightView } from "../../cluster/flightView.ts";
@@ -7,15 +8,24 @@ import { say } from "../richText.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 
+type ActionTaken = Extract<SimulationEvent, { kind: "actionTaken" }>;
+
 /** Describes an action in the words of its table. Returns null if a later event describes the outcome. */
-export function actionEventView(
-  { action, message, fault }: Extract<SimulationEvent, { kind: "actionTaken" }>,
-  context: EventContext,
-): EventDraft | null {
+export function actionEventView(event: ActionTaken, context: EventContext): EventDraft | null {
+  const { action, message } = event;
   if ("message" in action && message === undefined) return null;
   if (action.kind === "timeOut" && (action.raftGroup ?? null) !== context.followed) return null;
+  const { sentence, note, tone, isMinor } = actionOf(event, context);
+  if (sentence === null || note === undefined) return null;
+  return draft(isMinor ? 1 : 2, tone, sentence, say`${note}`);
+}
+
+export function actionOf(
+  { action, message, fault }: ActionTaken,
+  context: EventContext,
+): ActionDescription {
   const node = "node" in action ? action.node : null;
-  const { sentence, note, tone, isMinor } = actionDescription(action, {
+  return actionDescription(action, {
     actor: fault === undefined ? context.actorOf(action) : `Fault ${fault}`,
     isController: node != null && context.node(node).role === "leader",
     ...(message && {
@@ -23,6 +33,4 @@ export function actionEventView(
       isBetweenBrokers: message.from.kind === "node" && message.to.kind === "node",
     }),
   });
-  if (sentence === null || note === undefined) return null;
-  return draft(isMinor ? 1 : 2, tone, sentence, say`${note}`);
 }

@@ -8,7 +8,8 @@ import { nodesOf } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import { newsSentence, sentenceView } from "./sentence.ts";
 import { recordWaiting, ruleBroken } from "./stateSentence.ts";
-import type { News, Step } from "./step.ts";
+import type { News } from "./results.ts";
+import type { Step } from "./step.ts";
 import { duplicated, overwritten, readEnded, stepSentence } from "./stepSentence.ts";
 
 /** The status sentence while a partition's Raft group is followed. */
@@ -40,7 +41,7 @@ export function groupSentence(
   if (!isManual)
     return sentenceView(
       scene,
-      step.news,
+      step,
       state,
       (main) => REFINEMENTS[main.event.kind]?.(outcome) ?? newsSentence(main),
     );
@@ -56,9 +57,10 @@ export function groupSentence(
       tone: decision.kind.endsWith("Rejected") ? "warn" : "plain",
     },
   ]);
+  const { isRoutine: _, ...sentences } = summary ?? state();
   return {
     eventId: summary === null ? 0 : step.startId,
-    ...(summary ?? state()),
+    ...sentences,
     ...(decided.length > 0 && { decided: Object.fromEntries(decided) }),
   };
 }

@@ -14,11 +14,11 @@ function said(of: typeof calm, events: readonly EventView[]): string {
   const step = new Step();
   for (const view of events)
     step.observe(
-      { ...view, node: nodeId(1), event: { kind: "syncLied" } },
+      { ...view, node: nodeId(view.id), event: { kind: "diskSpaceReturned" } },
       view,
       new EventContext(3),
     );
-  const { eventId, what } = sentenceView(of, step.news, () => STATE);
+  const { eventId, what } = sentenceView(of, step, () => STATE);
   return `${eventId} ${plainText(what)}`;
 }
 
@@ -53,6 +53,6 @@ test("a data loss event is not displaced by newer events", () => {
   const events = [loss, event(2, 7_900_000, 2)];
   expect(said({ ...calm, requests: [request] }, events)).toBe("1 Event 1.");
   expect(said({ ...calm, nowUs: 9_500_001 }, [...events, event(3, 9_500_001, 2)])).toBe(
-    "3 Event 3.",
+    "1 Event 1.",
   );
 });

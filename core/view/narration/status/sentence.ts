@@ -5,9 +5,11 @@ import type { RequestView } from "../../model/request.ts";
 import type { RichText } from "../../model/text.ts";
 import type { WorldView } from "../../model/world.ts";
 import type { Configuration } from "../majority.ts";
-import type { News } from "./step.ts";
+import { isDisaster, mainNews } from "./results.ts";
+import type { News } from "./results.ts";
+import type { Step } from "./step.ts";
 
-/** How long an important event stays in the status sentence. */
+/** How long an event counts as recent. */
 const EVENT_SHOWN_US = 2_500_000;
 
 /** The subset of the view used to derive the status sentence and the suggestion. */
@@ -49,78 +51,39 @@ export interface Sentences {
   readonly why: RichText;
   readonly subject?: string;
   readonly eventId?: number;
+  /** Set for a state that matters less than any result of the last action. */
+  readonly isRoutine?: true;
 }
 
 /**
- * The status sentence of a run whose timers are running. The step's main event gives way to the state once it is old,
- * unless it stays true and the state is only about roles.
+ * The status sentence of a run whose timers are running: the most important result of the last action, or an event
+ * on the way to it. Once nothing has happened for a while, only a result stays, and only while the state is routine.
  */
 export function sentenceView(
   scene: Scene,
-  all: readonly News[],
+  step: Step,
   stateSentence: (scene: Scene) => Sentences,
   describe: (main: News) => Sentences | null = newsSentence,
 ): SentenceView {
   // Repeated campaigns are no news while a leader is at work.
-  const news = all.filter(({ view }) => scene.summary.leader === null || view.series === undefined);
-  // Events expire together, or a lesser one would flash up after the main one.
-  const lastUs = news.at(-1)?.atUs ?? 0;
-  const main = mainNews(news.filter(({ atUs }) => atUs >= lastUs - EVENT_SHOWN_US));
-  const state = (): SentenceView => ({ eventId: 0, ...stateSentence(scene) });
-  if (main === undefined) return state();
-  if (rankOf(main) < DISASTER && (waitingProduce(scene)?.sentAtUs ?? -1) >= main.atUs)
-    return state();
-  const later = lastUs < scene.nowUs - EVENT_SHOWN_US ? state() : null;
-  if (
-    later !== null &&
-    !(/^(leader|role:)/.test(later.subject ?? "") && LASTING.has(main.event.kind))
-  )
-    return later;
-  return { eventId: main.id, ...(describe(main) ?? stateSentence(scene)) };
-}
-
-/** The results that stay true until there is other news. */
-const LASTING: ReadonlySet<News["event"]["kind"]> = new Set([
-  "produceAnswered",
-  "requestEnded",
-  "duplicateFound",
-  "readProgressed",
-  "membershipChanged",
-  "logTruncated",
-  "replicaTruncated",
-  "snapshotTaken",
-  "snapshotInstalled",
-]);
-
-const [ASIDE, PROGRESS, RESULT, DISASTER] = [0, 1, 2, 3];
-
-function rankOf({ event, view }: News): number {
-  if (view.drama === "loss" || view.drama === "violation") return DISASTER;
-  switch (event.kind) {
-    case "roleChanged":
-      return event.to === "leader" ? RESULT : PROGRESS;
-    case "commandApplied":
-      return event.command.kind === "updateIsr" ? PROGRESS : RESULT;
-    case "requestEnded":
-      return view.tone === "warn" ? ASIDE : RESULT;
-    case "damageFound":
-      return RESULT;
-    default:
-      return LASTING.has(event.kind) ? RESULT : PROGRESS;
-  }
-}
-
-/** The newest event of the highest rank. */
-export function mainNews(news: readonly News[]): News | undefined {
-  const rank = Math.max(...news.map(rankOf));
-  const main = news.findLast((one) => rankOf(one) === rank);
-  // A duplicate is acknowledged like a new record, which would hide it.
-  return (
-    (main?.event.kind === "produceAnswered" &&
-      news.find(({ event }) => event.kind === "duplicateFound")) ||
-    main
+  const news = step.news.filter(
+    ({ view }) => scene.summary.leader === null || view.series === undefined,
   );
+  // Events expire together, or a lesser one would flash up after the main one.
+  const lastUs = news.at(-1)?.atUs ?? -Infinity;
+  const isQuiet = isOld(lastUs, scene.nowUs);
+  const recent = isQuiet ? [] : news.filter(({ atUs }) => atUs >= lastUs - EVENT_SHOWN_US);
+  const main = mainNews([...recent, ...step.results]);
+  const { isRoutine, ...state } = stateSentence(scene);
+  if (main === undefined) return { eventId: 0, ...state };
+  const isOvertaken =
+    (waitingProduce(scene)?.sentAtUs ?? -1) >= main.atUs ||
+    !(isRoutine || recent.some(({ id }) => id === main.id));
+  if (isOvertaken && !isDisaster(main)) return { eventId: 0, ...state };
+  return { eventId: main.id, ...(describe(main) ?? state) };
 }
+
+export const isOld = (atUs: number, nowUs: number): boolean => atUs < nowUs - EVENT_SHOWN_US;
 
 export function newsSentence(news: News | undefined): Sentences | null {
   if (news === undefined) return null;

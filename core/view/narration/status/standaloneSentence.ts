@@ -11,6 +11,7 @@ export function standaloneSentence(scene: Scene): Sentences | null {
     return {
       what: say`${n} runs alone, without Raft.`,
       why: say`There is no election or quorum: a write is committed once it is on its disk.`,
+      isRoutine: true,
     };
   }
   return {

@@ -67,7 +67,7 @@ export function stateSentence(scene: Scene): Sentences {
     const sentences = kind(scene);
     if (sentences !== null) return sentences;
   }
-  return { ...quiet(scene), subject: "leader" };
+  return { ...quiet(scene), subject: "leader", isRoutine: true };
 }
 
 const KINDS: readonly Kind[] = [
@@ -79,8 +79,8 @@ const KINDS: readonly Kind[] = [
   entryWithheld,
   (scene) =>
     isJoint(scene) && scene.quorum ? entryShort(scene, leaderOf(scene), scene.quorum.index) : null,
-  aboutEntry(entryReported),
-  aboutEntry(decisiveEntry),
+  routine(aboutEntry(entryReported)),
+  routine(aboutEntry(decisiveEntry)),
   requestWaiting,
   atBreakpoint,
   heldMessage,
@@ -88,22 +88,24 @@ const KINDS: readonly Kind[] = [
   offline,
   campaignsAlone,
   belowMinIsr,
-  aboutEntry(entryWaiting),
+  routine(aboutEntry(entryWaiting)),
   (scene) => (scene.raft?.followed ? null : recordWaiting(scene)),
   staleLeader,
-  stranded,
-  nodesUnavailable,
-  faultyLink,
-  lossyNetwork,
+  ...[stranded, nodesUnavailable, faultyLink, lossyNetwork].map(routine),
   catchingUp,
   moving,
   rebalancing,
-  underReplicated,
-  skewedClock,
-  traffic,
+  ...[underReplicated, skewedClock, traffic].map(routine),
 ];
 
 type Kind = (scene: Scene) => Sentences | null;
+
+function routine(kind: Kind): Kind {
+  return (scene) => {
+    const sentences = kind(scene);
+    return sentences && { ...sentences, isRoutine: true };
+  };
+}
 
 /** Adds the fact to a sentence about the leader's newest entry. */
 function aboutEntry(kind: Kind): Kind {

@@ -3,14 +3,14 @@ import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import type { EventView } from "../../model/event.ts";
 import { EVENTS_MAX } from "../../model/world.ts";
+import type { RichText, Tone } from "../../model/text.ts";
+import { actionOf } from "../events/actionEventView.ts";
 import { partitionNoun } from "../richText.ts";
+import { Results } from "./results.ts";
+import type { News } from "./results.ts";
 
 type Event = WorldEvent["event"];
-
-/** An event of the current step, with its description. */
-export interface News extends WorldEvent {
-  readonly view: EventView;
-}
+type ActionTaken = Extract<Event, { kind: "actionTaken" }>;
 
 type NewsOf<Kind> = Omit<News, "event"> & { readonly event: Extract<Event, { kind: Kind }> };
 
@@ -25,6 +25,9 @@ export class Step {
   isSending = false;
   /** Whether the user has yet to act. */
   isSetup = false;
+  /** The action in words. Null during the setup, and for a read-only action. */
+  action: { readonly atUs: number; readonly what: RichText; readonly tone: Tone } | null = null;
+  #results = new Results();
   /** Oldest first, and keyed so that an event replaces the one that it outdates. */
   readonly #news = new Map<string | number, News>();
 
@@ -32,22 +35,33 @@ export class Step {
     return [...this.#news.values()];
   }
 
+  /** Empty during the setup. */
+  get results(): readonly News[] {
+    return this.#results.all;
+  }
+
   of<Kind extends Event["kind"]>(kind: Kind): readonly NewsOf<Kind>[] {
     return this.news.filter(({ event }) => event.kind === kind) as NewsOf<Kind>[];
   }
 
-  start(id: number, action: Action, isSetup: boolean): void {
+  start({ id, atUs }: WorldEvent, taken: ActionTaken, context: EventContext): void {
+    const { action } = taken;
     if (SOCKET_ACTIONS.includes(action.kind)) return;
     this.startId = id;
     this.isSending = action.kind === "produce" || action.kind === "resend";
-    this.isSetup = isSetup;
+    this.isSetup = context.setupActions.has(action);
+    const { sentence, tone } = actionOf(taken, context);
+    this.action = this.isSetup || sentence === null ? null : { atUs, what: sentence, tone };
+    this.#results = new Results();
     this.#news.clear();
   }
 
   observe(one: WorldEvent, view: EventView | null, context: EventContext): void {
     const { event } = one;
     if (view === null) return;
-    const key = (view.drama === "loss" ? null : stateChangedBy(one)) ?? one.id;
+    const state = stateChangedBy(one);
+    if (!this.isSetup) this.#results.observe({ ...one, view }, state, context);
+    const key = (view.drama === "loss" ? null : state) ?? one.id;
     this.#news.delete(key);
     // Timing out a leader has no effect, so no other event would answer the user.
     const isTimeout =
@@ -74,7 +88,9 @@ function stateChangedBy({ node, event }: WorldEvent): string | null {
     case "diskSpaceReturned":
       return `disk:${node}`;
     case "commandApplied":
-      return event.command.kind === "setPartitionLeader" && event.noOpReason === null
+      return event.noOpReason === null &&
+        (event.command.kind === "setPartitionLeader" ||
+          (event.command.kind === "reportPartitionLeader" && event.command.lagging === undefined))
         ? partitionNoun(event.command).ref
         : null;
     default:

@@ -20,9 +20,11 @@ import {
 import { splitVote, tally } from "./electionSentence.ts";
 import { entryShort, entryWithheld } from "./entrySentence.ts";
 import { entryName, entryRef, isActive, isAre, nodesOf } from "./sceneWords.ts";
-import { mainNews, newsSentence } from "./sentence.ts";
+import { mainNews } from "./results.ts";
+import type { News } from "./results.ts";
+import { newsSentence } from "./sentence.ts";
 import type { Scene, Sentences } from "./sentence.ts";
-import type { News, Step } from "./step.ts";
+import type { Step } from "./step.ts";
 
 /** A followed group's step, and the state in which it ended. Only Manual mode has decisions. */
 export interface Outcome {

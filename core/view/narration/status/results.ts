@@ -1,0 +1,164 @@
+import type { MetadataCommand } from "../../../metadata/command.ts";
+import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { EventContext } from "../../cluster/eventContext.ts";
+import { isInternal } from "../../cluster/partitionView.ts";
+import type { EventView } from "../../model/event.ts";
+import { say } from "../richText.ts";
+import { foldOf } from "./folds.ts";
+import type { Fold } from "./folds.ts";
+
+/** An event since the last action, with its description. */
+export interface News extends WorldEvent {
+  readonly view: EventView;
+}
+
+interface Result extends News {
+  readonly fold: Fold | undefined;
+}
+
+/** Collects the events that stay news until the next action. */
+export class Results {
+  /** Oldest first, and keyed by their subjects, so that their number does not grow with time. */
+  readonly #results = new Map<string, Result>();
+  #folded: readonly News[] | null = null;
+
+  /** Has one item for a change to many partitions. */
+  get all(): readonly News[] {
+    return (this.#folded ??= folded([...this.#results.values()]));
+  }
+
+  /** `state` names the state that the event changes, if a result may describe it. */
+  observe(news: News, state: string | null, context: EventContext): void {
+    const { event } = news;
+    if (state !== null && this.#results.delete(state)) this.#folded = null;
+    if (rankOf(news) === null) return;
+    const fold = event.kind === "commandApplied" ? foldOf(event.command, context) : undefined;
+    const key = (isAboutLeader(news) && state) || subjectOf(news, fold);
+    this.#results.delete(key);
+    this.#results.set(key, { ...news, fold });
+    this.#folded = null;
+  }
+}
+
+const isAboutLeader = ({ event }: News): boolean =>
+  event.kind === "commandApplied" || (event.kind === "roleChanged" && event.to === "leader");
+
+function subjectOf({ node, event, view }: News, fold: Fold | undefined): string {
+  if (fold !== undefined) return `${fold.key}:${fold.partition.text}`;
+  switch (event.kind) {
+    case "commandApplied":
+      return event.command.kind;
+    case "membershipChanged":
+      return `members:${event.voters.join()}:${event.learners.join()}`;
+    case "brokerSessionEnded":
+      return `session:${event.broker}`;
+    default:
+      return `${event.kind}:${node}:${view.tone}`;
+  }
+}
+
+function folded(results: readonly Result[]): News[] {
+  const lines = new Map<string | number, Result[]>();
+  for (const one of results) {
+    const key = one.fold?.key ?? one.id;
+    if (lines.has(key)) lines.get(key)!.push(one);
+    else lines.set(key, [one]);
+  }
+  return [...lines.values()].map((line) => {
+    const last = line.at(-1)!;
+    const { fold, view } = last;
+    if (fold === undefined) return last;
+    if (line.length === 1) return { ...last, view: { ...view, what: fold.one ?? view.what } };
+    const what = fold.many(line.map((one) => one.fold!.partition));
+    return { ...last, view: { ...view, what, why: say`The last change: ${view.what}` } };
+  });
+}
+
+/** How much an event matters to the user, least first. */
+const RANKS = [
+  "response",
+  "progress",
+  "replication",
+  "partitionLeader",
+  "raftLeader",
+  "outcome",
+  "duplicate",
+  "disaster",
+] as const;
+
+type Rank = (typeof RANKS)[number];
+
+/** The newest event of the highest rank. */
+export const mainNews = (news: readonly News[]): News | undefined => byImportance(news).at(-1);
+
+/** Sorts the most important event last. */
+export function byImportance(news: readonly News[]): News[] {
+  const weight = (one: News): number => RANKS.indexOf(rankOf(one) ?? "progress");
+  return news.toSorted((a, b) => weight(a) - weight(b) || a.id - b.id);
+}
+
+export const isDisaster = (news: News): boolean => rankOf(news) === "disaster";
+
+/** Whether the event only responds to a request. */
+export const isResponse = (news: News): boolean => rankOf(news) === "response";
+
+/** Null unless the event is a result, whose sentence holds until a later event outdates it. */
+function rankOf({ event, view }: News): Rank | null {
+  if (view.drama === "loss" || view.drama === "violation") return "disaster";
+  if (event.kind === "commandApplied")
+    return event.noOpReason === null ? commandRank(event.command) : null;
+  // A request that fails is usually retried, and one that succeeds has a more telling result.
+  if (event.kind === "requestEnded")
+    return view.importance === 2 && view.tone === "ok" ? "outcome" : "response";
+  if (view.importance === 1) return null;
+  switch (event.kind) {
+    // A duplicate is acknowledged like a new record, which would hide it.
+    case "duplicateFound":
+      return "duplicate";
+    case "produceAnswered":
+    case "membershipChanged":
+    case "damageFound":
+      return "outcome";
+    case "readProgressed":
+      return event.read.state === "confirming" ? null : "outcome";
+    case "roleChanged":
+      return event.to === "leader" ? "raftLeader" : event.to === "follower" ? "progress" : null;
+    case "logTruncated":
+    case "replicaTruncated":
+    case "snapshotTaken":
+    case "snapshotInstalled":
+      return "partitionLeader";
+    case "brokerSessionEnded":
+    case "recovered":
+    case "groupOpened":
+    case "writeTorn":
+    case "syncFailed":
+    case "syncLied":
+    case "groupAssigned":
+      return "progress";
+    default:
+      return null;
+  }
+}
+
+function commandRank(command: MetadataCommand): Rank | null {
+  switch (command.kind) {
+    case "createTopic":
+      return isInternal(command.topic) ? null : "outcome";
+    case "deleteTopic":
+    case "createPartitions":
+    case "alterTopic":
+    case "deleteRecords":
+    case "completeReassignment":
+    case "removeNode":
+      return "outcome";
+    case "setPartitionLeader":
+      return "partitionLeader";
+    case "reportPartitionLeader":
+      return command.lagging === undefined ? "partitionLeader" : null;
+    case "updateIsr":
+      return "replication";
+    default:
+      return null;
+  }
+}
