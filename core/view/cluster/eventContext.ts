@@ -8,7 +8,7 @@ import type { WorldEvent } from "../../sim/world/worldEvent.ts";
 import type { LeaderProposed } from "../decisions/leaderReason.ts";
 import { noteRecords } from "./lostRecords.ts";
 import type { TakenRecords } from "./lostRecords.ts";
-import { obstacleTo } from "./reach.ts";
+import { obstacleTo } from "./obstacle.ts";
 import type { LogHistoryView } from "../model/log.ts";
 import type { PartitionView } from "../model/partition.ts";
 import type { DiskChange } from "../model/node.ts";

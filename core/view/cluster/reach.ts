@@ -2,19 +2,7 @@ import { isLinkCut } from "../../base/links.ts";
 import { isActive } from "../narration/status/sceneWords.ts";
 import type { Scene } from "../narration/status/sentence.ts";
 import type { NodeView } from "../model/node.ts";
-
-/**
- * What keeps `node` from reaching `peer`: that the peer is `halted` (down, paused or out of service), or a cut
- * in either direction. A lossy link is no obstacle. An obstacle is the fault to blame, or just `true`.
- */
-export function obstacleTo<Node, Obstacle>(
-  node: Node,
-  peer: Node,
-  halted: Obstacle,
-  cutOf: (from: Node, to: Node) => Obstacle,
-): Obstacle {
-  return halted || cutOf(node, peer) || cutOf(peer, node);
-}
+import { obstacleTo } from "./obstacle.ts";
 
 /**
  * Returns the active voters that can exchange messages with the leader, including the leader if it is a

@@ -1,4 +1,4 @@
-import { obstacleTo } from "../cluster/reach.ts";
+import { obstacleTo } from "../cluster/obstacle.ts";
 import { groupBy } from "../../base/groupBy.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
