@@ -103,9 +103,10 @@ export class BrokerViews {
     context: EventContext,
     requests: readonly RequestRecord[],
   ): EventDraft | null {
-    const plain = context.isPlain ? plainEventView(event, requests) : undefined;
-    if (plain !== undefined) return plain;
+    const plain = context.isPlain ? plainEventView(event, requests) : null;
+    if (plain === "hidden") return null;
     return (
+      plain ??
       this.#describeOptional?.(event.node, event.event) ??
       requestFaultEventView(event, requests, this.served) ??
       brokerEventView(event, context, requests)
