@@ -7,9 +7,7 @@
 export {
   /** @deprecated Use `Projector` from `@chronik/core/view`, which creates its own broker views. */
   CompatibleBrokerViews as BrokerViews,
-} from "./deprecated.ts";
-export {
   /** @deprecated Use `Projector` from `@chronik/core/view`, which creates its own broker views. */
-  BrokerViews as BaseBrokerViews,
-} from "./cluster/brokerViews.ts";
+  SuggestingBrokerViews as BaseBrokerViews,
+} from "./deprecated.ts";
 export type { ClientReaders, DecodeAssignment } from "./readers.ts";

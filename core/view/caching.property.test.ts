@@ -6,7 +6,7 @@ import type { ActionBody, Run, World, WorldEvent } from "../sim/index.ts";
 import { threeBrokers } from "../sim/run/scenario.ts";
 import type { AdminCommand } from "../wire/index.ts";
 import { clockSkewed, stageHeld } from "./testing/faultActions.contract.ts";
-import { Projector } from "./project.ts";
+import { Projector } from "./index.ts";
 import type { WorldView } from "./model/world.ts";
 
 const node = fc.integer({ min: 1, max: 3 });

@@ -7,7 +7,8 @@ import * as wal from "../wal/index.ts";
 import * as wire from "../wire/index.ts";
 import { BrokerViews } from "./brokers.ts";
 import { DiskViews } from "./disks.ts";
-import { Projector } from "./project.ts";
+import { Projector } from "./index.ts";
+import { Projector as PageProjector } from "./parts.ts";
 import { leader, node, scene } from "./testing/scene.ts";
 
 const READERS = { ...metadata, ...wal, ...wire };
@@ -19,6 +20,18 @@ function projected(brokers: BrokerViews | null): { world: World; projector: Proj
   world.runUntil(5_000_000);
   return { world, projector };
 }
+
+test("the public Projector adds only the suggestion to the page's view, as plain data", () => {
+  const [ofPage, ofProgram] = [new PageProjector(), new Projector()].map((projector) => {
+    const world = createWorld(threeBrokers(6), { onEvent: projector.onEvent });
+    world.runUntil(5_000_000);
+    world.act({ kind: "powerCut" });
+    return structuredClone(projector.project(world));
+  });
+  expect(ofPage!.suggestion.id).toBe("");
+  expect(ofProgram!.suggestion.id).toBe("power-on");
+  expect({ ...ofProgram, suggestion: null }).toEqual({ ...ofPage, suggestion: null });
+});
 
 describe("compatibility with release 0.1.0", () => {
   test("a suggested action also has its node name as a top-level field", () => {

@@ -6,5 +6,5 @@
 
 export {
   /** @deprecated Use `Projector` from `@chronik/core/view`, which creates its own disk views. */
-  DiskViews,
-} from "./disk/diskView.ts";
+  SuggestingDiskViews as DiskViews,
+} from "./deprecated.ts";

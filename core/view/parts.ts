@@ -1,4 +1,6 @@
-/** The parts of a view that the page also builds for a node run. This entry point is not published. */
+/** The parts of this layer that only the page uses. This entry point is not published. */
 export { historyView } from "./cluster/historyView.ts";
 export { cutViews, linkViews } from "./cluster/nodeView.ts";
 export { runMark } from "./cluster/runMark.ts";
+export { NO_SUGGESTION } from "./model/suggestion.ts";
+export { Projector } from "./project.ts";

@@ -4,7 +4,7 @@ import { threeBrokers } from "../sim/run/scenario.ts";
 import { createWorld } from "../sim/world/world.ts";
 import type { World } from "../sim/index.ts";
 import type { ActionBody, RunOptions } from "../sim/index.ts";
-import { Projector } from "./project.ts";
+import { Projector } from "./index.ts";
 import { plainText } from "./narration/richText.ts";
 import type { WorldSource } from "./source.ts";
 import type { WorldView } from "./model/world.ts";

@@ -18,7 +18,6 @@ import { factualEvent, factualSentence } from "./narration/facts.ts";
 import type { Narration } from "./narration/facts.ts";
 import type { Inspected, InspectionView } from "./model/inspection.ts";
 import { groupSentence } from "./narration/status/groupSentence.ts";
-import type { ClusterReaders } from "./readers.ts";
 import { BrokerViews } from "./cluster/brokerViews.ts";
 import { DiskViews } from "./disk/diskView.ts";
 import { eventView } from "./narration/events/eventView.ts";
@@ -54,6 +53,8 @@ import type { WorldSource } from "./source.ts";
 import { EventContext } from "./cluster/eventContext.ts";
 import type { NodeContext } from "./cluster/eventContext.ts";
 import { leaderOf, summaryView } from "./cluster/summaryView.ts";
+import { NO_SUGGESTION } from "./model/suggestion.ts";
+import type { SuggestionView } from "./model/suggestion.ts";
 import { EVENTS_MAX } from "./model/world.ts";
 import type { DiskBytesView } from "./model/disk.ts";
 import type { EventView, SentenceView } from "./model/event.ts";
@@ -66,15 +67,9 @@ import type { SafetyView } from "./model/safety.ts";
 import type { Flight } from "../sim/network/network.ts";
 import { RecordReader } from "./cluster/recordReader.ts";
 
-/**
- * Derives the view of one world, and must receive every event of that world from the start. A new world
- * (after a seek, for example) needs a new Projector; pass it the last view so that equal parts keep their
- * identity.
- *
- *     const projector = new Projector(lastView);
- *     const world = createWorld(run, { onEvent: projector.onEvent });
- *     projector.project(world);
- */
+type Suggest = (scene: Scene, tried: ReadonlySet<Action["kind"]>) => SuggestionView;
+
+/** The page's projector. The public one, in `deprecated.ts`, extends it with suggestions. */
 export class Projector {
   readonly #commands = new Commands();
   /** Undefined until `follow` is called. */
@@ -82,6 +77,7 @@ export class Projector {
   #followedCommands = this.#commands;
   readonly #records = new RecordReader();
   readonly #brokers: BrokerViews;
+  readonly #suggest: Suggest;
   readonly #writeLabels = new WriteLabels();
   readonly #writePaths = new WritePaths();
   #written: string | null | undefined;
@@ -122,16 +118,14 @@ export class Projector {
   #metadata: AppliedMetadata = NO_METADATA;
   #view: WorldView | null;
 
-  constructor(previous?: WorldView | null);
-  /** @deprecated Pass only the previous view. */
-  constructor(readers: ClusterReaders, previous: WorldView | null, brokers: BrokerViews | null);
   constructor(
-    first: WorldView | ClusterReaders | null = null,
     previous: WorldView | null = null,
-    brokers: BrokerViews | null = null,
+    brokers: BrokerViews = new BrokerViews(),
+    suggest: Suggest = () => NO_SUGGESTION,
   ) {
-    this.#view = first !== null && "nowUs" in first ? first : previous;
-    this.#brokers = brokers ?? new BrokerViews();
+    this.#view = previous;
+    this.#brokers = brokers;
+    this.#suggest = suggest;
   }
 
   readonly onEvent = (event: WorldEvent): void => {
@@ -285,7 +279,7 @@ export class Projector {
       ...slices,
       sentence: this.#sentence(scene, context),
       timeline: context.isManual ? null : timelineView(this.#step, world.nowUs),
-      suggestion: this.#brokers.suggest(scene, context.actionKinds, this.#disks),
+      suggestion: this.#suggest(scene, context.actionKinds),
     };
   }
 

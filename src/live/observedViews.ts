@@ -1,7 +1,7 @@
 import type { ObservedBroker } from "@chronik/core/broker";
 import type { ActionBody, WorldEvent } from "@chronik/core/sim";
 import { describeAction } from "@chronik/core/sim/actions";
-import { Projector } from "@chronik/core/view";
+import { Projector } from "@chronik/core/view/parts";
 import type { Inspected, LookedAt, WorldView } from "@chronik/core/view";
 import type { ProduceByKey } from "../../ui/page.ts";
 import { choosePartition } from "../session/choosePartition.ts";
@@ -38,7 +38,7 @@ const actionSentence = (action: ActionBody): string | null =>
 export class ObservedViews {
   readonly #projector = new Projector();
   #world: ObservedWorld | null = null;
-  #sent: Partial<WorldView> | null = null;
+  #sent: WorldView | null = null;
 
   /** The responses to one task, in order. */
   handle(task: ObservedTask): readonly ObservedResponse[] {
@@ -70,8 +70,7 @@ export class ObservedViews {
   }
 
   #patchOf(world: ObservedWorld): WorldPatch {
-    // Suggestions apply only to simulated clusters.
-    const { suggestion: _, ...view } = this.#projector.project(world);
+    const view = this.#projector.project(world);
     const patch = diff(this.#sent, view);
     this.#sent = view;
     return patch;

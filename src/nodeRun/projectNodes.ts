@@ -16,7 +16,7 @@ import {
   snapshotIndex,
 } from "@chronik/core/sim/program";
 import type { FlightView, LogCellView, LogRowView, NodeView, WorldView } from "@chronik/core/view";
-import { cutViews, historyView, linkViews } from "@chronik/core/view/parts";
+import { cutViews, historyView, linkViews, NO_SUGGESTION } from "@chronik/core/view/parts";
 import { brief, messageFacts, opText } from "./wording.ts";
 
 /** The view has this many entries on either side of the entry in question. */
@@ -85,13 +85,7 @@ export function projectNodes(nodeRun: NodeRun, nowUs: number): WorldView {
 /** The node protocol has no disks, Readys, partitions or narration. */
 const UNREPORTED = {
   sentence: { eventId: 0, what: [], why: [] },
-  suggestion: {
-    id: "",
-    title: "",
-    text: "",
-    watchFor: "",
-    action: { kind: "seek", label: "", atUs: 0 },
-  },
+  suggestion: NO_SUGGESTION,
   run: { bands: [], marks: [] },
   runDetails: [],
   events: [],

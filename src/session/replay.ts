@@ -1,6 +1,7 @@
 import { CauseLog } from "@chronik/core/sim";
 import type { Action, ActionBody, ActionResult, Run, World, WorldEvent } from "@chronik/core/sim";
-import { Projector, explain, groupActivity } from "@chronik/core/view";
+import { explain, groupActivity } from "@chronik/core/view";
+import { Projector } from "@chronik/core/view/parts";
 import type {
   Explanation,
   Inspected,

@@ -1,5 +1,5 @@
 import type { Run, World, WorldEvent } from "@chronik/core/sim";
-import { Projector } from "@chronik/core/view";
+import { Projector } from "@chronik/core/view/parts";
 import type { EventView, FlightView, WriteView } from "@chronik/core/view";
 import { EVENTS_MAX } from "@chronik/core/view";
 import { createBaseWorld } from "../session/createWorld.ts";

@@ -1,4 +1,4 @@
-import type { Action, RequestRecord, WorldEvent } from "../../sim/index.ts";
+import type { RequestRecord, WorldEvent } from "../../sim/index.ts";
 import type { AppliedMetadata } from "./appliedMetadata.ts";
 import { brokerEventView } from "../narration/events/brokerEventView.ts";
 import type {
@@ -8,7 +8,6 @@ import type {
   LookupView,
 } from "../model/clients.ts";
 import type { Commands } from "./commands.ts";
-import type { DiskViews } from "../disk/diskView.ts";
 import type { EventDraft } from "../narration/events/eventDraft.ts";
 import type { DescribePayload } from "./requests/requestFacts.ts";
 import { ClientViews, groupViews, recentAssignments, RecentCommits } from "./groupViews.ts";
@@ -30,15 +29,12 @@ import { adminTarget, plainRequest, RequestViews } from "./requests/requestView.
 import { nodeName } from "../narration/richText.ts";
 import type { BatchReader, ClientReaders } from "../readers.ts";
 import type { WorldSource } from "../source.ts";
-import { NO_DISK_SUGGESTIONS, suggestionView } from "../narration/suggestions/suggestion.ts";
 import type { Lookup, EventContext } from "./eventContext.ts";
-import type { Scene } from "../narration/status/sentence.ts";
 import { ServingEvents } from "../inspector/servingEvents.ts";
 import { stateSentence } from "../narration/status/stateSentence.ts";
 import { WrittenLogs } from "../disk/writtenLogs.ts";
 import type { PartitionView } from "../model/partition.ts";
 import type { RequestView } from "../model/request.ts";
-import type { SuggestionView } from "../model/suggestion.ts";
 import { cached, Memo } from "../memo.ts";
 import { TransactionViews } from "./transactionViews.ts";
 
@@ -117,14 +113,6 @@ export class BrokerViews {
 
   protected readPayload(...parameters: Parameters<DescribePayload>): ReturnType<DescribePayload> {
     return payloadFacts(...parameters);
-  }
-
-  suggest(
-    scene: Scene,
-    tried: ReadonlySet<Action["kind"]>,
-    disks: DiskViews | null,
-  ): SuggestionView {
-    return disks?.suggestion(scene, tried) ?? suggestionView(scene, tried, NO_DISK_SUGGESTIONS);
   }
 
   partitions(

@@ -3,7 +3,7 @@ import { createWorld } from "../../sim/world/world.ts";
 import type { ActionBody } from "../../sim/index.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../sim/run/runOptions.ts";
 import { standaloneSentence } from "../narration/status/standaloneSentence.ts";
-import { Projector } from "../project.ts";
+import { Projector } from "../index.ts";
 import { plainText } from "../narration/richText.ts";
 
 /** These words do not apply to a standalone node. */

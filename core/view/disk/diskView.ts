@@ -1,21 +1,16 @@
 import { segmentOfFileName, snapshotOfFileName } from "../../wal/index.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { DiskFile } from "../../sim/disk/diskFaults.ts";
-import type { Action } from "../../sim/index.ts";
 import { diskCut } from "./diskCut.ts";
 import type { DiskItem } from "./diskItem.ts";
 import { diskNote } from "../narration/diskNote.ts";
 import type { Recovered } from "../narration/diskNote.ts";
-import { diskSuggestions } from "../narration/suggestions/diskSuggestion.ts";
 import { Memo, Memos } from "../memo.ts";
 import { RecordReader } from "../cluster/recordReader.ts";
 import { nodeName } from "../narration/richText.ts";
 import { SegmentFile } from "./segmentFile.ts";
-import type { Scene } from "../narration/status/sentence.ts";
 import type { BatchReader } from "../readers.ts";
 import type { ProcessSource, WorldSource } from "../source.ts";
-import { suggestionView } from "../narration/suggestions/suggestion.ts";
-import type { DiskSuggestions } from "../narration/suggestions/suggestion.ts";
 import { DISK_ITEMS_MAX } from "../model/disk.ts";
 import type {
   DiskBytesView,
@@ -24,7 +19,6 @@ import type {
   DiskItemView,
   DiskView,
 } from "../model/disk.ts";
-import type { SuggestionView } from "../model/suggestion.ts";
 
 /** How long a disk's note describes the node's last recovery. */
 const RECOVERY_NOTE_US = 20_000_000;
@@ -48,8 +42,6 @@ export interface Contents {
 
 /** Builds disk views. Each file is decoded incrementally as it grows. */
 export class DiskViews {
-  /** @deprecated Use `suggestion`. */
-  readonly suggestions: DiskSuggestions = diskSuggestions;
   readonly #batches: RecordReader;
   /** Keyed by node, then by file name. */
   readonly #known = new Map<number, ReadonlyMap<string, SegmentFile>>();
@@ -59,11 +51,6 @@ export class DiskViews {
   /** `readers` is deprecated. */
   constructor(readers?: BatchReader) {
     this.#batches = new RecordReader(readers?.decodeRecordBatch);
-  }
-
-  /** Returns one thing to try next, based on the actions already tried in this run. */
-  suggestion(scene: Scene, tried: ReadonlySet<Action["kind"]>): SuggestionView {
-    return suggestionView(scene, tried, this.suggestions);
   }
 
   /** Returns a disk's view and the bytes of each listed item. `recovered` describes the last start. */

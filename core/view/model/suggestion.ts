@@ -11,6 +11,15 @@ export interface SuggestionView {
   readonly action: SuggestedAction;
 }
 
+/** The suggestion in the page's own views, which nothing reads. */
+export const NO_SUGGESTION: SuggestionView = {
+  id: "",
+  title: "",
+  text: "",
+  watchFor: "",
+  action: { kind: "seek", label: "", atUs: 0 },
+};
+
 /** The action behind a suggestion's button: a simulator action or a jump in time. */
 export type SuggestedAction = { readonly label: string } & (
   | ({ readonly kind: "act"; readonly action: ActionBody } & Partial<FlatFields>)

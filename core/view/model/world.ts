@@ -29,6 +29,7 @@ export interface WorldView extends BrokerPartView {
   readonly sentence: SentenceView;
   /** Null until the user acts, and in Manual mode, where the sentence sums up each step. */
   readonly timeline?: TimelineView | null;
+  /** @deprecated The page no longer shows suggestions, and they do not cover new features. */
   readonly suggestion: SuggestionView;
   readonly safety: SafetyView;
   readonly nodeNames: readonly string[];

@@ -1,6 +1,6 @@
 import { createWorld } from "../../sim/world/world.ts";
 import type { Run, World } from "../../sim/index.ts";
-import { Projector } from "../project.ts";
+import { Projector } from "../index.ts";
 import type { WorldView } from "../model/world.ts";
 
 /** Creates a world with a projector attached. */

@@ -2,10 +2,8 @@ import type { ActionBody } from "../../../sim/index.ts";
 import { nodeName } from "../richText.ts";
 import type { Scene } from "../status/sentence.ts";
 import type { PartitionView } from "../../model/partition.ts";
+import { SAMPLE_RECORD } from "../../model/record.ts";
 import type { SuggestedAction } from "../../model/suggestion.ts";
-
-/** The default record, used when the user has not entered one. */
-export const SAMPLE_RECORD = { key: "k1", value: "paid", acks: -1 } as const;
 
 /** Builds the button for an action. */
 export function act(action: ActionBody, label: string): SuggestedAction {
