@@ -22,6 +22,9 @@ export interface Question {
    * | `message:812`, `delivery:812` | Why a Raft message was sent; why its receiver accepted or rejected it |
    * | `partition:orders-0` | Why it has no leader or is below min ISR; otherwise its latest change |
    * | `isr:orders-0`, `replica:orders-0:n2` | Why replicas are missing from the ISR; why one left or joined it |
+   * | `move:orders-0` | Why it is being reassigned, and which faults hold that up |
+   * | `group:billing` | Why that consumer group last began to rebalance |
+   * | `fault:cut:n2>n1`, `fault:held:n2`, `fault:message:812` | The action behind a fault that is in force, and what it has caused |
    * | `request:7`, `record`, `record:a` | Why it is still waiting, or was acknowledged, rejected, unanswered or lost |
    * | `duplicate:a`, `watermark:a` | Why the record with that key was stored twice, or its retry skipped; why consumers can read it, or not |
    * | `event:812`, `last:logTruncated:n3` | An event, by its id or as the last of its kind. |

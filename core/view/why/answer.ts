@@ -20,7 +20,7 @@ import {
 } from "../narration/richText.ts";
 import { arrow, distinct, type Marks, type Maybe, step, type StepOptions } from "./diagram.ts";
 import type { Fault } from "./faults.ts";
-import { isKind, type Past, type RoleChange } from "./past.ts";
+import { type EventOf, isKind, type Past, type RoleChange } from "./past.ts";
 
 /** A clause or a single sentence, and the parts of the diagram that show it. */
 export interface Finding {
@@ -65,6 +65,12 @@ export const shown = (finding: Finding, ...marks: Marks[]): Finding => ({
 export const sentenceOf = ({ text }: Finding): RichText =>
   plainText(text).endsWith(".") ? text : say`${text}.`;
 
+/** A clause as the start of a sentence. Names keep their case. */
+export function opening({ text: [first, ...rest], marks }: Finding): Finding {
+  const start = first?.ref === null ? { ...first, text: capitalize(first.text) } : first;
+  return { text: start ? [start, ...rest] : [], marks };
+}
+
 export const FORGOTTEN: Finding = tell`The cause is older than the history that is kept`;
 export const UNRECORDED: Finding = tell`The run has not recorded the cause`;
 
@@ -88,13 +94,18 @@ export function faultStep(fault: Maybe<Fault>, effect: RichText): Marks {
   return [step(event, what, why, { kind: "fault", tone: "bad", lane }), arrow(blocked)];
 }
 
+/** A fault as a clause such as "you powered off n2", and as a step. */
+export const faultClause = (fault: Fault, effect: RichText): Finding => ({
+  text: faultWords(fault),
+  marks: faultStep(fault, effect),
+});
+
 /** Completes a clause with ", because you powered off n2", if a fault is to blame. */
 export const blamed = (
   clause: Finding,
   fault: Maybe<Fault>,
   effect = sentenceOf(clause),
-): Finding =>
-  fault ? shown(tell`${clause}, because ${faultWords(fault)}`, faultStep(fault, effect)) : clause;
+): Finding => (fault ? tell`${clause}, because ${faultClause(fault, effect)}` : clause);
 
 const NAMED_FAULTS_MAX = 3;
 
@@ -133,7 +144,7 @@ function deedList(faults: readonly Fault[]): RichText {
 export function leadershipEnd(past: Past, { node, event }: RoleChange, end: CausedEvent): Finding {
   const [n, crash] = [nodeNoun(node), past.faults.crashAt(end)];
   const role = say`${n} was the leader of ${termNoun(event.term)}.`;
-  if (crash !== null) return { text: faultWords(crash), marks: faultStep(crash, role) };
+  if (crash !== null) return faultClause(crash, role);
   return stated(end, tell`${n} stepped down`, role, { tone: "warn", isFolded: true });
 }
 
@@ -148,18 +159,25 @@ export const stated = (
 function faultWords(fault: Fault, actor = `${fault.actor} `): RichText {
   const { event, node } = fault.event;
   switch (event.kind) {
-    case "actionTaken": {
-      const name = event.message && say`${flightLabel(flightView(event.message))}`;
-      const { did = "" } = actionDescription(event.action, name && { name });
-      return say`${actor}${did}`;
-    }
+    case "actionTaken":
+      return actionWords(event, actor);
     case "powerLost":
-      return say`${nodeNoun(node)} lost power during a write`;
+      return say`${nodeNoun(node)} lost power in a torn write`;
     case "outOfService":
       return say`${nodeNoun(node)} went out of service`;
     default:
       return say`${nodeNoun(node)} stopped itself`;
   }
+}
+
+/** A clause such as "you restarted n1". `actor` is empty or ends with a space. */
+export function actionWords(
+  { action, message }: EventOf<"actionTaken">["event"],
+  actor: string,
+): RichText {
+  const name = message && say`${flightLabel(flightView(message))}`;
+  const { did = "" } = actionDescription(action, name && { name });
+  return say`${actor}${did}`;
 }
 
 /** The reason that a broker gave for stopping, or null. */

@@ -32,6 +32,7 @@ import { fenceOf } from "./fence.ts";
 import { explainRole, followingOf } from "./node.ts";
 import { findPartition, type Partition } from "./partition.ts";
 import type { Past } from "./past.ts";
+import { reachableVoters, reachesMajority } from "./silence.ts";
 
 /** Explains the leader of the highest term, or why no node leads. */
 export function explainLeadership(past: Past): Answer {
@@ -132,12 +133,6 @@ function controllerWait(past: Past, controller: number): Maybe<Finding> {
 
 const unreachableVoters = (past: Past, node: number): readonly number[] =>
   past.voters(node).all.filter((voter) => past.obstacle(node, voter) !== null);
-
-const reachableVoters = (past: Past, node: number): readonly number[] =>
-  past.voters(node).all.filter((voter) => past.obstacle(node, voter) === null);
-
-export const reachesMajority = (past: Past, node: number): boolean =>
-  past.voters(node).isMajority(reachableVoters(past, node));
 
 /** The faults between a node and the other voters. */
 export function quorumOf(past: Past, node: number): Reasons {

@@ -1,9 +1,8 @@
 import type { RaftDecision } from "../../raft/trace.ts";
-import type { Delivery } from "../../sim/index.ts";
+import type { CausedEvent, Delivery } from "../../sim/index.ts";
 import { messageNoun } from "../cluster/flightView.ts";
 import { reasonFor } from "../decisions/decisions.ts";
 import { decisionsSince, deedsOf } from "../decisions/round.ts";
-import type { ExplainedKind } from "../narration/events/eventSubject.ts";
 import { type Answer, answer, shown, tell, UNRECORDED } from "./answer.ts";
 import { isCampaign } from "./ballot.ts";
 import { explainDefeat } from "./campaign.ts";
@@ -50,7 +49,7 @@ export function explainDelivery(now: Past, delivery: Delivery): Answer | null {
 }
 
 /** The event that each remaining decision leads to, in the same turn or with the next Ready. */
-const EVENTS: Partial<Record<RaftDecision["kind"], ExplainedKind>> = {
+const EVENTS: Partial<Record<RaftDecision["kind"], CausedEvent["event"]["kind"]>> = {
   voteCast: "voteGranted",
   voteRejected: "voteRefused",
   voteIgnored: "voteRefused",
@@ -79,5 +78,5 @@ function explainEffect(now: Past, delivery: Handled, kind: RaftDecision["kind"])
   const decision = decisionOn(delivery, kind);
   const effect =
     effects.find(({ event }) => "decision" in event && event.decision === decision) ?? effects[0];
-  return effect ? explainEvent(now, effect) : null;
+  return effect ? explainEvent(now, effect, []) : null;
 }

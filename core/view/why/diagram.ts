@@ -131,11 +131,17 @@ function flatten(marks: Marks): readonly Mark[] {
   return "marks" in marks ? flatten(marks.marks) : [marks];
 }
 
-/** Keeps the outcome, and prefers faults to other steps and those to minor ones. */
+/** Whether one of the steps is for this event. */
+export const hasStep = (marks: Marks, event: CausedEvent): boolean =>
+  flatten(marks).some((one) => "of" in one && one.of === event);
+
+const isAction = ({ of }: Step): boolean => "event" in of && of.event.kind === "actionTaken";
+
+/** Keeps the outcome, and prefers faults and actions to other steps and those to minor ones. */
 function chosenSteps({ atUs }: Past, steps: readonly Step[]): readonly ExplanationStep[] {
   const inOrder = steps.toSorted((a, b) => a.turn.id - b.turn.id || a.eventId - b.eventId);
   const weight = (one: Step): number =>
-    one === inOrder.at(-1) ? 3 : one.kind === "fault" ? 2 : one.isMinor ? 0 : 1;
+    one === inOrder.at(-1) ? 3 : one.kind === "fault" || isAction(one) ? 2 : one.isMinor ? 0 : 1;
   const chosen = inOrder.toSorted((one, other) => weight(one) - weight(other)).slice(-STEPS_MAX);
   return inOrder
     .filter((one) => chosen.includes(one))

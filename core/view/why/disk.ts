@@ -21,7 +21,7 @@ import {
   UNRECORDED,
   untraced,
 } from "./answer.ts";
-import { type Marks, span, step } from "./diagram.ts";
+import { hasStep, type Marks, span, step } from "./diagram.ts";
 import type { Fault, NodeFaultKind } from "./faults.ts";
 import { type EventOf, isKind, type Past } from "./past.ts";
 
@@ -70,10 +70,7 @@ export function explainDiskEvent(now: Past, one: EventOf<keyof typeof EFFECTS>):
   const { node, event, turn, atUs } = one;
   const { question, effect, faults } = EFFECTS[event.kind];
   const title = `Why did ${nodeName(node)}${question}?`;
-  const [fault] = faults
-    .flatMap((kind) => now.through(turn).faults.onNode(node, [kind], 0, atUs) ?? [])
-    .filter(({ event: cause }) => isKind(cause, "actionTaken"))
-    .sort((a, b) => b.event.id - a.event.id);
+  const fault = injected(now, one, faults);
   if (fault === undefined) return untraced(now, title);
   const detail = event.kind === "outOfService" ? firstSentenceOf(event.reason) : "";
   const isStillOut = event.kind === "outOfService" && now.faultOn(node, "down")?.event === one;
@@ -81,9 +78,37 @@ export function explainDiskEvent(now: Past, one: EventOf<keyof typeof EFFECTS>):
   const what = stated(one, tell`${nodeNoun(node)} ${effect}`, say`${obstacle ?? detail}`, {
     tone: "bad",
   });
-  const cause = blamed(what, fault, say`A disk fault shows only when the disk is next used.`);
+  const cause = blamed(what, fault, DORMANT);
   const write = turn.write && span("fsync", nodeName(node), turn.write.startedAtUs, atUs, "write");
   return answer("event", title, [cause, obstacle !== undefined && quoted(obstacle)], write);
+}
+
+const DORMANT = say`A disk fault shows only when the disk is next used.`;
+
+/** The latest fault of these kinds that an action had injected into an event's node. */
+function injected(
+  now: Past,
+  { node, turn, atUs }: CausedEvent,
+  kinds: readonly NodeFaultKind[],
+): Fault | undefined {
+  return kinds
+    .flatMap((kind) => now.through(turn).faults.onNode(node, [kind], 0, atUs) ?? [])
+    .filter(({ event }) => isKind(event, "actionTaken"))
+    .sort((a, b) => b.event.id - a.event.id)[0];
+}
+
+/** The disk faults behind those crashes among the steps that no action caused directly. */
+export function crashOrigins(past: Past, marks: Marks): Marks {
+  return past.faults.all.map(({ kind, event: crash }) => {
+    if (kind !== "down" || isKind(crash, "actionTaken") || !hasStep(marks, crash)) return null;
+    const failure = past
+      .events("syncFailed", "damageFound", "outOfService")
+      .find(({ turn, node }) => turn === crash.turn && node === crash.node);
+    const kinds = isKind(crash, "powerLost")
+      ? (["tear"] as const)
+      : failure && EFFECTS[failure.event.kind as keyof typeof EFFECTS].faults;
+    return faultStep(kinds && injected(past, crash, kinds), DORMANT);
+  });
 }
 
 export const lieStep = (lie: Fault | null): Marks =>

@@ -3,6 +3,7 @@ import type { Delivery } from "../../sim/index.ts";
 import { flightView, messageNoun } from "../cluster/flightView.ts";
 import { reasonFor, voteVerb } from "../decisions/decisions.ts";
 import { nodeList, nodeName, nodeNoun, say, termNoun } from "../narration/richText.ts";
+import { remedy } from "./action.ts";
 import {
   type Answer,
   answer,
@@ -28,11 +29,18 @@ import {
   votersIn,
   voteStep,
 } from "./ballot.ts";
-import { campaignCause, standing, startStep } from "./campaign.ts";
+import { campaignCause, campaignsOf, standing, startStep } from "./campaign.ts";
 import { arrow, electionStep, type Marks, step } from "./diagram.ts";
 import type { Fault } from "./faults.ts";
 import type { EventOf, Past, RoleChange } from "./past.ts";
-import { findSilence, responses, silenceMarks, skewedClock, stalledWrite } from "./silence.ts";
+import {
+  findSilence,
+  reachesMajority,
+  responses,
+  silenceMarks,
+  skewedClock,
+  stalledWrite,
+} from "./silence.ts";
 
 /** Explains why a node won an election. */
 export function explainElection(now: Past, elected: RoleChange): Answer {
@@ -65,8 +73,20 @@ export function explainElection(now: Past, elected: RoleChange): Answer {
     outranked.length > 0 &&
     tell`It lacked entries that ${nodeList(outranked)} had, but a log that ends in a later term is more up-to-date`;
   const stale = isCurrent && unawareness(now, elected);
-  const marks = [cause, voteMarks(past, ballot, "counted"), won];
-  return answer("leader", title, stale ? [stale, votes] : [votes, rank || cause[0]], marks);
+  const done = remedy(
+    past,
+    [node, ...voters],
+    past.leadership()?.end?.id ?? campaignsOf(past, start)[0]?.id ?? Infinity,
+  );
+  const isEnabled = done !== null && !reachesMajority(past.before(done.taken), node);
+  const enabled = isEnabled && tell`${n} could not reach a majority until ${done}`;
+  const marks = [cause, voteMarks(past, ballot, "counted"), won, done];
+  return answer(
+    "leader",
+    title,
+    stale ? [stale, votes] : [votes, rank || enabled || cause[0]],
+    marks,
+  );
 }
 
 /** Null unless a leader has a successor. */

@@ -1,18 +1,23 @@
+import { actionDescription } from "../../sim/actions/actions.ts";
 import type { CausedEvent } from "../../sim/index.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
-import type { ExplainedKind } from "../narration/events/eventSubject.ts";
-import { partitionNoun, seconds } from "../narration/richText.ts";
-import type { Answer } from "./answer.ts";
+import type { EventView } from "../model/event.ts";
+import { isIntervention } from "../narration/events/eventSubject.ts";
+import { nodeName, plainText, seconds } from "../narration/richText.ts";
+import { actionIn, deed } from "./action.ts";
+import { type Answer, answer, opening, quoted, type Reasons, shown, tell } from "./answer.ts";
 import { explainCampaign, explainDefeat } from "./campaign.ts";
 import { explainWaiting } from "./cluster.ts";
-import { explainDiskEvent, explainViolation } from "./disk.ts";
+import { explainCommand } from "./metadata/command.ts";
+import { arrow, hasStep, step } from "./diagram.ts";
+import { crashOrigins, explainDiskEvent, explainViolation } from "./disk.ts";
 import { explainElection, explainStepDown, explainVote } from "./election.ts";
 import { explainCommit, explainEntry } from "./entry.ts";
-import { explainFence, explainSessionEnd } from "./fence.ts";
+import { explainSessionEnd } from "./fence.ts";
 import { explainLostOffsets } from "./loss.ts";
+import { explainRecovery, explainWipe } from "./metadata/member.ts";
 import { explainMessageLoss } from "./message.ts";
-import { explainMembership, explainNewTerm } from "./node.ts";
-import { explainIsrChange, explainLeaderChange, findPartition } from "./partition.ts";
+import { explainMembership, explainNewTerm, explainRole } from "./node.ts";
 import type { EventOf, Past, RoleChange } from "./past.ts";
 import { explainRead } from "./read.ts";
 import {
@@ -23,17 +28,23 @@ import {
 } from "./repair.ts";
 import { explainDuplicate, explainRequest, explainResponse } from "./request.ts";
 
+type Kind = CausedEvent["event"]["kind"];
+type Views = readonly EventView[];
 type Answers = {
-  readonly [Kind in ExplainedKind]: (now: Past, one: EventOf<Kind>) => Answer | null;
+  readonly [One in Kind]: (now: Past, one: EventOf<One>, views: Views) => Answer | null;
 };
 
-/** Each answer is about the event's own sentence, in the light of everything that has happened by `now`. */
+/**
+ * Every kind has a row, because any event can become the headline. Each answer is about the event's own sentence, in the
+ * light of everything that has happened by `now`.
+ */
 const ANSWERS: Answers = {
-  actionTaken: explainAftermath,
+  actionTaken: (now, one, views) =>
+    isIntervention(one.event) ? explainAftermath(now, one) : explainAction(now, one, views),
   powerLost: explainAftermath,
   processKilled: explainAftermath,
   diskReplaced: explainAftermath,
-  recovered: explainAftermath,
+  recovered: explainRecovery,
   groupOpened: explainAftermath,
   roleChanged: explainRoleChange,
   termRaised: explainNewTerm,
@@ -65,6 +76,8 @@ const ANSWERS: Answers = {
   writeTorn: explainDiskEvent,
   damageFound: explainDiskEvent,
   outOfService: explainDiskEvent,
+  diskWiped: explainWipe,
+  stopped: (now, { node, turn }) => explainRole(now.through(turn), node),
   brokerSessionEnded: explainSessionEnd,
   commandApplied: explainCommand,
   partitionLeaderChanged: explainLostOffsets,
@@ -79,22 +92,126 @@ const ANSWERS: Answers = {
       request && ((isOk ? explainDuplicate(now, request) : null) ?? explainRequest(now, request))
     );
   },
+  requestSent(now, { event }) {
+    const request = requestOf(now.world.history.requests, event.request);
+    return request && explainRequest(now, request);
+  },
+  requestReceived: explainServed,
+  requestAnswered: explainServed,
+  requestFaultHit: explainServed,
+  recordsAppended: explainServed,
+  recordsDurable: explainServed,
+  partitionEntryReached: explainServed,
+  highWatermarkAdvanced: explainServed,
+  produceWaiting: explainServed,
+  produceForwarded: explainServed,
+  fetchRefused: explainServed,
+  readReplicaPreferred: explainServed,
+
+  // These events record their own cause.
+  bitFlipped: explainRecorded,
+  diskSpaceReturned: explainRecorded,
+  snapshotTaken: explainRecorded,
+  snapshotSendFailed: explainRecorded,
+  messagePassedCut: explainRecorded,
+  clientDropped: explainRecorded,
+  clientMuted: explainRecorded,
+  clientUnmuted: explainRecorded,
+  recordsExpired: explainRecorded,
+  segmentsDeleted: explainRecorded,
+  segmentsCompacted: explainRecorded,
+  transactionChanged: explainRecorded,
+  groupRebalanceBegan: explainRecorded,
+  groupGenerationFormed: explainRecorded,
+  groupAssigned: explainRecorded,
+  groupEmptied: explainRecorded,
+  groupEpochBumped: explainRecorded,
+  groupConverted: explainRecorded,
+  memberReconciled: explainRecorded,
+  offsetsCommitted: explainRecorded,
+  groupsLoaded: explainRecorded,
+  groupsUnloaded: explainRecorded,
+  isrProposed: explainRecorded,
+  leaderProposed: explainRecorded,
+  isrChanged: explainRecorded,
+  replicaRemoved: explainRecorded,
+  joinAsked: explainRecorded,
+  processStarted: explainRecorded,
+  started: explainRecorded,
+  campaignRepeated: explainRecorded,
+  leaderLearned: explainRecorded,
+  entryProposed: explainRecorded,
+  readyTaken: explainRecorded,
+  readyAdvanced: explainRecorded,
+  writeStarted: explainRecorded,
+  writeCompleted: explainRecorded,
+  batchesFlushed: explainRecorded,
+  segmentStarted: explainRecorded,
+  segmentsRemoved: explainRecorded,
+  operationEnded: explainRecorded,
+  actionRefused: explainRecorded,
+  logStartMoved: explainRecorded,
+  markersSent: explainRecorded,
+  transactionsLoaded: explainRecorded,
+  transactionsUnloaded: explainRecorded,
 };
 
-export const isExplainedKind = (kind: string): kind is ExplainedKind =>
-  Object.hasOwn(ANSWERS, kind);
+export const isEventKind = (kind: string): kind is Kind => Object.hasOwn(ANSWERS, kind);
 
-/** Explains an event or, if it has no answer of its own, the request that it is a part of. Null if there is neither. */
-export function explainEvent(now: Past, one: CausedEvent): Answer | null {
-  const { event, turn } = one;
-  if (isExplainedKind(event.kind)) return ANSWERS[event.kind](now, one as never);
-  const payload = turn.message?.flight.payload;
-  const request = now.world.history.requests.findLast(({ id, frames }) =>
-    event.kind === "requestSent"
-      ? id === event.request
-      : payload?.kind === "clientFrame" && frames?.request === payload.frame,
+/** Null if the cause has not been recorded. `views` are the sentences of the run's latest events. */
+export const explainEvent = (now: Past, one: CausedEvent, views: Views): Answer | null =>
+  ANSWERS[one.event.kind](now, one as never, views);
+
+/** Explains the request that an event is a part of. */
+function explainServed(now: Past, one: CausedEvent, views: Views): Answer | null {
+  const payload = one.turn.message?.flight.payload;
+  const request = now.world.history.requests.findLast(
+    ({ frames }) => payload?.kind === "clientFrame" && frames?.request === payload.frame,
   );
-  return request === undefined ? null : explainRequest(now, request);
+  return request === undefined ? explainRecorded(now, one, views) : explainRequest(now, request);
+}
+
+/** Gives an event's own reason, with the message or the action that led to it. */
+function explainRecorded(now: Past, one: CausedEvent, views: Views): Answer | null {
+  const view = views.find(({ id }) => id === one.id);
+  if (view === undefined) return null;
+  const lane = "flight" in one.event ? one.event.flight.to.name : nodeName(one.node || 1);
+  const taken = actionIn(now, one.turn);
+  const marks = [taken && deed(now, taken, lane), arrow(one.turn.message)];
+  const last = step(one, view.what, view.why, { lane, tone: view.tone });
+  return answer("event", plainText(view.what), ownReasons(view), marks, last);
+}
+
+/** The first two clauses of an event's own reason. */
+export function ownReasons({ why }: EventView): Reasons {
+  const [first = "", second] = plainText(why).split(/[.;] /);
+  return [quoted(first), second !== undefined && quoted(second)];
+}
+
+/** Limits the search for an action's effects, because each candidate costs an answer. */
+const EFFECTS_MAX = 12;
+
+/** Restates an action, and lists the later events whose own answers lead back to it. */
+export function explainAction(now: Past, taken: EventOf<"actionTaken">, views: Views): Answer {
+  const { action } = taken.event;
+  const effects = views
+    .filter(({ id, importance }) => id > taken.id && importance === 2)
+    .slice(0, EFFECTS_MAX)
+    .flatMap(({ id, what, why, tone }) => {
+      const one = now.event(id);
+      const found = one?.node && !isIntervention(one.event) && explainEvent(now, one, views);
+      const isEffect =
+        found && hasStep([found.reasons, found.marks, crashOrigins(now, found.reasons)], taken);
+      return isEffect ? step(one, what, why, { tone, isFolded: true }) : [];
+    });
+  const node = "from" in action ? action.from : "node" in action ? action.node : null;
+  const lane = typeof node === "number" ? nodeName(node) : "c1";
+  const { note } = actionDescription(action);
+  const done = tell`${opening(deed(now, taken, lane))} at ${seconds(taken.atUs)}`;
+  return answer("event", "What did that action cause?", [
+    shown(done, effects),
+    note !== undefined && quoted(note),
+  ]);
 }
 
 /** An action has no cause in the run, so the question is what it leaves the cluster waiting for. */
@@ -110,26 +227,4 @@ function explainRoleChange(now: Past, change: RoleChange): Answer | null {
     return explainCampaign(now, change);
   const start = now.before(change).role(change.node);
   return start && explainDefeat(now, start);
-}
-
-function explainCommand(now: Past, one: EventOf<"commandApplied">): Answer | null {
-  const { index, command } = one.event;
-  if (command.kind === "fenceBroker") return explainFence(now, one, command.node);
-  const partition =
-    "partition" in command
-      ? findPartition(now.through(one.turn), partitionNoun(command).text)
-      : null;
-  const isOwn = ({ applied }: { readonly applied: EventOf<"commandApplied"> }): boolean =>
-    applied.event.index === index;
-  const [led, resized] = [partition?.leaderChanges.find(isOwn), partition?.isrChanges.find(isOwn)];
-  if (partition && led)
-    return explainLeaderChange(now, findPartition(now, partition.name) ?? partition, led);
-  if (!partition || !resized) return explainEntry(now, index);
-  const { from, to } = resized.change;
-  return explainIsrChange(
-    now,
-    partition,
-    resized,
-    [...from, ...to].filter((node) => from.includes(node) !== to.includes(node)),
-  );
 }

@@ -22,13 +22,16 @@ import { explainDefeat } from "./campaign.ts";
 import { explainLeadership, explainQuorum, explainWaiting } from "./cluster.ts";
 import { explainDelivery } from "./delivery.ts";
 import { diagramOf } from "./diagram.ts";
+import { crashOrigins } from "./disk.ts";
 import { explainTermElection } from "./election.ts";
 import { explainEntry, explainSurvival } from "./entry.ts";
-import { explainEvent, isExplainedKind } from "./event.ts";
+import { explainAction, explainEvent, isEventKind, ownReasons } from "./event.ts";
+import type { Fault } from "./faults.ts";
 import { explainMessage, explainReady } from "./message.ts";
+import { explainMove } from "./metadata/move.ts";
 import { explainNode, explainRole, explainTerm } from "./node.ts";
 import { explainIsr, explainPartition, explainReplica, findPartition } from "./partition.ts";
-import { Past, RunIndex } from "./past.ts";
+import { isKind, Past, RunIndex } from "./past.ts";
 import { explainProgress } from "./repair.ts";
 import { explainDuplicate, explainRequest, explainResponse, recordOf } from "./request.ts";
 
@@ -74,7 +77,11 @@ export function explain(question: Question, run: ExplainedRun): Explanation {
         )
       : answerTo(ref.startsWith(OF_METADATA) ? ref.slice(OF_METADATA.length) : ref, past, events);
   const isHidden = past.isPlain && !ref.startsWith(OF_METADATA);
-  const diagram = diagramOf(isHidden ? past.inGroup(followed) : past, [reasons, marks]);
+  const diagram = diagramOf(isHidden ? past.inGroup(followed) : past, [
+    reasons,
+    marks,
+    crashOrigins(past, [reasons, marks]),
+  ]);
   const isEdited = run.narration === "facts" && diagram.steps.length > 0;
   const steps = diagram.steps.map(({ question: next, why, ...rest }) => ({
     ...rest,
@@ -95,27 +102,37 @@ const EDITED: Reasons = [
 
 const OF_METADATA = "metadata:";
 const OF_RAFT =
-  /^(leader$|waiting$|(node|role|term|campaign|quorum|progress|ready|entry|survival|election|message|delivery|last):)/;
+  /^(leader$|waiting$|(node|role|term|fault|campaign|quorum|progress|ready|entry|survival|election|message|delivery|last):)/;
 
 /** Partitions and requests depend on the metadata group, whichever group is followed. */
 function groupOf(ref: string, causes: CauseLog, followed: number): number {
   const eventId = Number(/^event:(\d+)$/.exec(ref)?.[1]);
   const event = causes.events.find(({ id }) => id === eventId)?.event;
   const isFollowed =
-    event === undefined ? OF_RAFT.test(ref) : isIntervention(event) || event.kind === "messageLost";
+    event === undefined
+      ? OF_RAFT.test(ref)
+      : event.kind === "actionTaken" || isIntervention(event) || event.kind === "messageLost";
   return isFollowed ? followed : ((event && groupOfEvent(event)) ?? 0);
 }
 
 const unknown = (title: string, text: string): Answer => answer("unknown", title, [tell`${text}`]);
 
 /** Returns null if the object does not exist. */
-type Resolver = (past: Past, name: string, detail: string) => Answer | null;
+type Resolver = (
+  past: Past,
+  name: string,
+  detail: string,
+  events: readonly EventView[],
+) => Answer | null;
 
 const numberOf = (text: string): number | null =>
   /^[1-9]\d{0,14}$/.test(text) ? Number(text) : null;
 
 const nodeOf = (past: Past, name: string): number | null =>
   past.nodes.find((one) => nodeName(one) === name) ?? null;
+
+const placeOf = ({ kind, target, to }: Fault): string =>
+  kind === "message" ? String(target) : nodeName(target) + (to === 0 ? "" : `>${nodeName(to)}`);
 
 /** Builds a resolver for references that have only a name. */
 function about<Subject>(
@@ -154,12 +171,29 @@ const RESOLVERS: Readonly<Record<string, Resolver>> = {
   survival: numbered(explainSurvival),
   message: about((past, name) => past.message(Number(name)), explainMessage),
   delivery: about((past, name) => past.message(Number(name)), explainDelivery),
-  last: (past, kind, node) => {
-    const one = isExplainedKind(kind)
+  last: (past, kind, node, events) => {
+    const one = isEventKind(kind)
       ? past.last(kind, (event) => node === "" || nodeName(event.node) === node)
       : null;
-    return one && explainEvent(past, one);
+    return one && answerToEvent(past, one.id, events);
   },
+  fault: (past, kind, place, events) => {
+    const { event = null } =
+      past.faults.all.findLast(
+        (one) =>
+          one.kind === kind && one.toUs > past.atUs && (place === "" || place === placeOf(one)),
+      ) ?? {};
+    return isKind(event, "actionTaken") ? explainAction(past, event, events) : null;
+  },
+  group: (past, name, detail, events) => {
+    // A reference omits the colons of a group's name.
+    const began = past.last(
+      "groupRebalanceBegan",
+      ({ event }) => event.groupId.replaceAll(":", "") === name,
+    );
+    return began && detail === "" ? answerToEvent(past, began.id, events) : null;
+  },
+  move: about(findPartition, explainMove),
   partition: about(findPartition, explainPartition),
   isr: about(findPartition, explainIsr),
   replica: (past, name, member) => {
@@ -204,7 +238,7 @@ function answerTo(ref: string, past: Past, events: readonly EventView[]): Answer
         ? `entry ${name} of term ${detail}`
         : ref.replaceAll(":", " ").trim();
   return (
-    resolve(past, name, detail) ??
+    resolve(past, name, detail, events) ??
     unknown(`There is no ${object}.`, `The run has none as of ${seconds(past.atUs)}.`)
   );
 }
@@ -212,11 +246,19 @@ function answerTo(ref: string, past: Past, events: readonly EventView[]): Answer
 function answerToEvent(past: Past, id: number, events: readonly EventView[]): Answer | null {
   const event = past.event(id);
   const view = events.find((one) => one.id === id && one.atUs <= past.atUs);
+  // Lost heartbeats are not kept, and their sentences say why they were lost.
+  if (
+    event === null &&
+    view !== undefined &&
+    past.keeps("records", view.atUs) &&
+    past.keeps("control", view.atUs)
+  )
+    return answer("event", plainText(view.what), ownReasons(view));
   const isOld =
     id <= (events.at(-1)?.id ?? Infinity) && !(past.keeps("records") && past.keeps("control"));
   if (event === null && view === undefined && !isOld) return null;
   return (
-    (event && explainEvent(past, event)) ??
+    (event && explainEvent(past, event, events)) ??
     untraced(past, view === undefined ? `Event ${id}` : plainText(view.what))
   );
 }

@@ -1,5 +1,6 @@
 import type { MetadataCommand } from "../../metadata/command.ts";
 import { entryNoun, nodeName, nodeNoun, say } from "../narration/richText.ts";
+import { commandEntry, deed } from "./action.ts";
 import { type Answer, answer, blamed, type Finding, shown, tell } from "./answer.ts";
 import { electionStep, step } from "./diagram.ts";
 import { commitStep, committedEntry } from "./entry.ts";
@@ -51,16 +52,30 @@ export function fenceCause(now: Past, fence: EventOf<"commandApplied">, node: nu
   );
   const cause = ended
     ? sessionEnd(now, ended)
-    : tell`The controller fenced ${nodeNoun(node)} in ${entryNoun(index)}`;
+    : tell`The controller fenced ${nodeNoun(node)} in ${entryNoun(index)}${shutDown(now.before(fence), node)}`;
   return {
     ...cause,
     marks: [cause, commitStep(now, index, say`It fenced ${nodeNoun(node)}.`, true)],
   };
 }
 
+function shutDown(past: Past, node: number): Finding {
+  const taken = past.last(
+    "actionTaken",
+    ({ event: { action } }) => action.kind === "handOver" && action.node === node,
+  );
+  const isCurrent = taken !== null && taken.id > (past.lastOn(node, "processStarted")?.id ?? 0);
+  return isCurrent ? tell` after ${deed(past, taken, nodeName(node))}` : tell``;
+}
+
 /** Explains why the controller fenced a broker. */
-export const explainFence = (past: Past, fence: EventOf<"commandApplied">, node: number): Answer =>
-  answer("fenced", `Why was ${nodeName(node)} fenced?`, [fenceCause(past, fence, node)]);
+export function explainFence(past: Past, fence: EventOf<"commandApplied">, node: number): Answer {
+  const entry = commandEntry(past, fence, say`It fenced ${nodeNoun(node)}.`);
+  return answer("fenced", `Why was ${nodeName(node)} fenced?`, [
+    fenceCause(past, fence, node),
+    tell`Once ${entry} was committed, ${nodeNoun(node)} could no longer be elected a partition leader or join an ISR`,
+  ]);
+}
 
 /** Explains why the controller ended a broker's session. */
 export const explainSessionEnd = (past: Past, ended: EventOf<"brokerSessionEnded">): Answer =>

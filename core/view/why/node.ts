@@ -2,6 +2,7 @@ import { majorityOf } from "../../metadata/majority.ts";
 import { reasonFor } from "../decisions/decisions.ts";
 import {
   count,
+  entryNoun,
   nodeList,
   nodeName,
   nodeNoun,
@@ -25,10 +26,11 @@ import {
 } from "./answer.ts";
 import { candidatesOf, isCampaign } from "./ballot.ts";
 import { campaignCause, campaignsOf, explainCampaign, standing } from "./campaign.ts";
-import { arrow, electionStep, step } from "./diagram.ts";
+import { arrow, electionStep, type Marks, step } from "./diagram.ts";
 import { explainDiskEvent } from "./disk.ts";
 import { explainElection, explainStepDown, newTerm, unawareness } from "./election.ts";
-import { commitCause, commitOf, isCommitted } from "./entry.ts";
+import { commitCause, commitOf, commitStep, isCommitted } from "./entry.ts";
+import { explainRemoval, joinCause } from "./metadata/member.ts";
 import { type EventOf, isKind, type Past } from "./past.ts";
 
 /** Explains the most notable part of a node's state: a recent step down, or else its role. */
@@ -161,7 +163,17 @@ export function explainMembership(now: Past, change: EventOf<"membershipChanged"
   const added =
     voters.find((id) => !before.all.includes(id)) ??
     learners.find((id) => !known?.event.learners.includes(id));
-  if (added !== undefined) return explainJoin(now, change, added);
+  const committed = entry && commitStep(past, entry.event.index, say`It changed the members.`);
+  if (added !== undefined) return explainJoin(now, change, added, committed);
+  const members: readonly number[] = [...voters, ...learners];
+  const gone = [...before.all, ...(known?.event.learners ?? [])].find(
+    (id) => !members.includes(id),
+  );
+  if (now.group === 0 && gone !== undefined && entry !== undefined) {
+    const dropped = tell`After that removal, ${entryNoun(entry.event.index)} took ${nodeNoun(gone)} out of the Raft group, whose voters are ${nodeList(voters)}`;
+    const title = `Why did ${nodeName(gone)} leave the Raft group?`;
+    return explainRemoval(past, gone, title, shown(dropped, committed, marks[1]));
+  }
   return finish(
     "Why did the members change?",
     tell`${n} applied a committed configuration that keeps only ${nodeList([...voters, ...learners])}`,
@@ -169,7 +181,12 @@ export function explainMembership(now: Past, change: EventOf<"membershipChanged"
 }
 
 /** Explains why a node is a learner or a voter in the configuration of `change`. */
-function explainJoin(now: Past, change: EventOf<"membershipChanged">, node: number): Answer {
+function explainJoin(
+  now: Past,
+  change: EventOf<"membershipChanged">,
+  node: number,
+  committed?: Marks,
+): Answer {
   const [name, n] = [nodeName(node), nodeNoun(node)];
   const list = change.event.learners.some((one) => one === node) ? "learners" : "voters";
   const has = ({ event }: EventOf<"membershipChanged">): boolean =>
@@ -178,11 +195,10 @@ function explainJoin(now: Past, change: EventOf<"membershipChanged">, node: numb
   const first = own[own.findLastIndex((one) => one.id < change.id && !has(one)) + 1]!;
   const wasVoter = now.before(first).voters(change.node).all.includes(node);
   const joined = now.group === 0 && now.before(first).lastOn(node, "joinAsked");
+  const origin = now.group === 0 && joinCause(now.before(first), node);
   const { length } = change.event.voters;
   const role = list === "learners" ? "learner" : "voter";
-  return answer(
-    "follower",
-    `Why did ${name} become a ${role}?`,
+  const reasons: Reasons =
     role === "learner"
       ? [
           wasVoter
@@ -193,7 +209,12 @@ function explainJoin(now: Past, change: EventOf<"membershipChanged">, node: numb
       : [
           tell`${n} had caught up as a learner, and its promotion was committed`,
           tell`With ${count(length, "voter", "voters")}, a majority is ${majorityOf(length)}`,
-        ],
+        ];
+  return answer(
+    "follower",
+    `Why did ${name} become a ${role}?`,
+    [reasons[0], origin || reasons[1]],
+    committed,
     step(joined, say`${n} asked to join.`, say`Its log was empty.`),
     step(
       first,

@@ -18,6 +18,7 @@ import {
   type TopicPartition,
 } from "../narration/richText.ts";
 import { isSameList } from "../reuse.ts";
+import { lastCommand, remedy, requestFor } from "./action.ts";
 import {
   type Answer,
   answer,
@@ -208,7 +209,10 @@ export function explainIsrChange(
   return answer(
     "inIsr",
     title("join"),
-    [tell`${n}'s fetch showed the partition leader ${leader} that it had caught up`],
+    [
+      tell`${n}'s fetch showed the partition leader ${leader} that it had caught up${comeback(past.before(proposal), partition, nodes[0]!, proposal.node)}`,
+      tell`${leader} then proposed the larger ISR, which was committed as ${entryNoun(applied.event.index)}`,
+    ],
     step(
       proposal,
       say`${leader} proposed the ISR ${nodeSet(change.to)}.`,
@@ -217,6 +221,27 @@ export function explainIsrChange(
     arrow(proposal.turn.message),
     committed,
   );
+}
+
+/** Completes a clause with " after you restarted n1", or with the reassignment that added the replica. */
+function comeback(past: Past, partition: Partition, node: number, peer: number): Finding {
+  const left = partition.isrChanges.findLast(
+    ({ applied, change }) =>
+      past.includes(applied.turn) && change.from.includes(node) && !change.to.includes(node),
+  );
+  const move = lastCommand(
+    past,
+    (one) => one.kind === "reassignPartition" && isAbout(one, partition),
+  );
+  const isNew =
+    move !== null &&
+    findPartition(past.before(move), partition.name)?.replicas.includes(node) === false &&
+    move.id > (left?.applied.id ?? 0);
+  const fault = left && leaveCause(past, partition, left, node)[0].fault;
+  const sinceId = isNew ? move.id : (fault?.event ?? left?.applied)?.id;
+  const done = remedy(past, [node, peer], sinceId ?? 0);
+  const after = done ? tell` after ${done}` : tell``;
+  return isNew ? shown(tell` as a new replica${after}`, requestFor(past, move)) : after;
 }
 
 /** Explains why a partition's ISR lacks replicas. */
@@ -292,7 +317,7 @@ function leaveCause(
         : tell`${atStart(entryNoun(index))} removed ${n}: ${commandText(command)}`,
     ];
   if (proposal.event.cause === "requested")
-    return [tell`An administrator removed ${n} from the ISR`];
+    return [shown(tell`An administrator removed ${n} from the ISR`, requestFor(now, applied))];
   const past = now.before(proposal);
   const proposer = nodeNoun(proposal.node);
   const what = say`${proposer} proposed the ISR ${nodeSet(change.to)} in ${entryNoun(index)}.`;
@@ -300,7 +325,8 @@ function leaveCause(
   if (proposal.event.cause === "fenced") {
     const fence = fenceOf(past, proposal.node, node);
     const why = say`A fenced broker cannot stay in an ISR.`;
-    const rule = { text: why, marks: step(proposal, what, why) };
+    const removed = tell`A fenced broker cannot stay in an ISR, so ${entryNoun(index)} removed ${n}`;
+    const rule = shown(removed, step(proposal, what, why));
     return fence === null ? [rule] : [fenceCause(past, fence, node), rule];
   }
   const lagUs = past.world.options.replicaLagTimeMaxUs;
@@ -410,11 +436,15 @@ export function leaderChange(
   const [first, second] =
     command.kind === "reportPartitionLeader"
       ? groupElection(now.before(led.applied), partition, led)
-      : appointment(now, led);
+      : appointment(now, partition, led);
   return [shown(first, second, commitStep(now, index, outcome)), second];
 }
 
-function appointment(now: Past, { applied, change }: Change<"partitionLeaderChanged">): Reasons {
+function appointment(
+  now: Past,
+  partition: Partition,
+  { applied, change }: Change<"partitionLeaderChanged">,
+): Reasons {
   const [{ from, to }, { index, command }] = [change, applied.event];
   if (command.kind === "assignPartition")
     return [
@@ -429,15 +459,30 @@ function appointment(now: Past, { applied, change }: Change<"partitionLeaderChan
     ];
   const { cause, unclean } = proposal.event;
   const [n, past, text] = [nodeNoun(to), now.before(proposal), leaderReason(proposal.event)];
-  const what = say`${nodeNoun(proposal.node)} proposed ${to === 0 ? "to take the partition offline" : say`${n} as the partition leader`}.`;
+  const what = say`${nodeNoun(proposal.node)} proposed ${to === 0 ? "to take the partition offline" : say`${n} as the partition leader`} in ${entryNoun(index)}.`;
   const reason = {
     text,
     marks: step(proposal, what, text, { tone: unclean || to === 0 ? "warn" : "plain" }),
   };
   if (cause === "restarted")
-    return [reason, blamed(tell`${n} had been down`, past.faults.crashAt(proposal))];
+    return [
+      shown(reason, remedy(past, [to], 0)),
+      blamed(tell`${n} had been down`, past.faults.crashAt(proposal)),
+    ];
+  if (cause === "preferredOnRequest") return [shown(reason, requestFor(now, applied))];
+  if (cause === "preferred")
+    return [reason, tell`${n} had joined the ISR${comeback(past, partition, to, from)}`];
+  if (from === 0) {
+    const offline = partition.leaderChanges.findLast((one) => one.applied.id < applied.id);
+    const done = remedy(past, [to, proposal.node], offline?.applied.id ?? Infinity);
+    return [reason, done && tell`${n} was available after ${done}`];
+  }
   const fence = cause === "leaderLost" && fenceOf(past, proposal.node, from);
-  return fence ? [fenceCause(past, fence, from), reason] : [reason];
+  const made =
+    to === 0 || unclean
+      ? reason
+      : tell`${atStart(entryNoun(index))} made ${n} the partition leader: ${reason}`;
+  return fence ? [fenceCause(past, fence, from), made] : [reason];
 }
 
 /** Only a followed Raft group emits events, so a partition's election is read from its messages. */

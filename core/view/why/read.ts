@@ -13,12 +13,13 @@ import {
 } from "./answer.ts";
 import { isCampaign } from "./ballot.ts";
 import { campaignCause } from "./campaign.ts";
-import { quorumOf, reachesMajority } from "./cluster.ts";
+import { quorumOf } from "./cluster.ts";
 import { electionStep, type Maybe, step } from "./diagram.ts";
 import { unawareness } from "./election.ts";
 import { carries, commitOf, entryName, isCommitted } from "./entry.ts";
 import { explainNewTerm, followingOf } from "./node.ts";
 import type { EventOf, Past } from "./past.ts";
+import { reachesMajority } from "./silence.ts";
 
 /** Explains the result of a read, or why it has none. */
 export function explainRead(now: Past, one: EventOf<"readProgressed">): Answer {
@@ -85,13 +86,14 @@ function readObstacle(past: Past, node: number): Maybe<Finding> {
 function latestWrite(past: Past, node: number, appliedIndex: number): Maybe<Finding> {
   const writes = past.all("entryProposed", ({ event }) =>
     past.group === 0
-      ? event.command?.kind === "createTopic"
+      ? event.command?.kind === "createTopic" || event.command?.kind === "deleteTopic"
       : event.entryType === "EntryNormal" && Boolean(event.data?.length),
   );
+  const scope = past.group === 0 ? " to the list of topics" : "";
   const missed = writes.findLast((one) => one.event.index > appliedIndex && isCommitted(past, one));
   const write = missed ?? writes.at(-1);
   if (write === undefined)
-    return past.keeps("control") && tell`No write had reached a leader's log yet`;
+    return past.keeps("control") && tell`No write${scope} had reached a leader's log yet`;
   const { index, command } = write.event;
   const name =
     command === null ? entryName(write) : `“${entryFacts({ type: "EntryNormal" }, command).label}”`;
@@ -101,7 +103,7 @@ function latestWrite(past: Past, node: number, appliedIndex: number): Maybe<Find
   if (!commit) return tell`${appended}, but that write had not been committed`;
   const what = shown(tell`${nodeNoun(commit.node)} committed ${name}`, appended);
   const committed = stated(commit, what, say`A majority had it.`);
-  if (!missed) return shown(tell`The newest committed write was ${name}`, committed);
+  if (!missed) return shown(tell`The newest committed write${scope} was ${name}`, committed);
   const append = past
     .between(nodeName(commit.node), nodeName(node), carries(past.group, index))
     .at(-1);

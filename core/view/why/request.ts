@@ -6,9 +6,11 @@ import { flightView, messageNoun } from "../cluster/flightView.ts";
 import { errorReason } from "../narration/errorReason.ts";
 import {
   capitalize,
+  count,
   entryNoun,
   nodeName,
   nodeNoun,
+  partitionNoun,
   type RichText,
   say,
 } from "../narration/richText.ts";
@@ -26,7 +28,7 @@ import {
   tell,
   untraced,
 } from "./answer.ts";
-import { arrow, type Marks, span, step } from "./diagram.ts";
+import { arrow, type Marks, type Maybe, span, step } from "./diagram.ts";
 import {
   commitStep,
   committedEntry,
@@ -63,13 +65,11 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
     span("waiting", lane, sentAtUs, endUs, `waits ${duration(endUs - sentAtUs)}`),
     record?.marks,
   ];
-  if (ended === null)
-    return answer(
-      "waiting",
-      `Why is ${name} still waiting?`,
-      unanswered(past, exchange, handling),
-      marks,
-    );
+  if (ended === null) {
+    const [state, more] = unanswered(past, exchange, handling);
+    const retry = setback(past, request);
+    return answer("waiting", `Why is ${name} still waiting?`, [state, more || retry], marks, retry);
+  }
   if (record !== null && outcome.kind === "sent")
     return record.explainUnacknowledged(() => unanswered(past, exchange, handling), marks);
   if (outcome.kind !== "answered") {
@@ -119,6 +119,20 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
       title,
       cause ?? [errorCause(past, error, outcome.errorMessage)],
       marks,
+      last,
+    );
+  }
+  if (facts.kind === "fetch") {
+    const { records, highWatermark } = outcome;
+    const result = records.length === 0 ? "no records" : count(records.length, "record", "records");
+    const range = tell`The fetch started at offset ${facts.fetchOffset}, and the high watermark of ${partitionNoun(facts)} was ${highWatermark}`;
+    const rule = tell`A consumer reads only the records below the high watermark`;
+    return answer(
+      "read",
+      `Why did the fetch return ${result}?`,
+      [range, rule],
+      marks,
+      injected,
       last,
     );
   }
@@ -348,6 +362,20 @@ function injection({ isPlain }: Past, hit: EventOf<"requestFaultHit">): Finding 
     kind: "fault",
     tone: "bad",
   });
+}
+
+/** The fault because of which the first attempt of a retried request got no response. */
+function setback(past: Past, request: RequestRecord): Maybe<Finding> {
+  const { id, operation, facts } = request;
+  const first = past.world.history.requests.find(
+    (one) => one.id < id && one.operation === operation && one.facts.kind === facts.kind,
+  );
+  if (operation === 0 || first?.outcome.kind !== "unanswered") return null;
+  const ended = past.last("requestEnded", ({ event }) => event.request === first.id);
+  const fault = ended && past.before(ended).faultOn(first.node, "down", "paused");
+  return (
+    fault && blamed(tell`The first attempt got no response from ${nodeNoun(first.node)}`, fault)
+  );
 }
 
 /** The previous attempt of a retried request as one step, with its own question. */

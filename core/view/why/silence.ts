@@ -54,6 +54,12 @@ export function silenceMarks({ atUs }: Past, { from, noun }: Expectation, silenc
   return [arrow(heard, `last ${noun}`), span("silent", nodeName(from), fromUs, atUs, label)];
 }
 
+export const reachableVoters = (past: Past, node: number): readonly number[] =>
+  past.voters(node).all.filter((voter) => past.obstacle(node, voter) === null);
+
+export const reachesMajority = (past: Past, node: number): boolean =>
+  past.voters(node).isMajority(reachableVoters(past, node));
+
 /** A timer can expire although every message arrives, if the two clocks run at different rates. */
 export const skewedClock = (past: Past, waiting: number, sender: number): Fault | null =>
   past.faultOn(waiting, "fastClock") ?? past.faultOn(sender, "slowClock");

@@ -1,0 +1,115 @@
+import type { MetadataCommand } from "../../metadata/command.ts";
+import type { Action, Turn } from "../../sim/index.ts";
+import { entryNoun, nodeName, type RichText } from "../narration/richText.ts";
+import {
+  actionWords,
+  faultStep,
+  type Finding,
+  opening,
+  sentenceOf,
+  shown,
+  tell,
+} from "./answer.ts";
+import { step } from "./diagram.ts";
+import { commitStep, committedEntry, proposalStep } from "./entry.ts";
+import type { Fault } from "./faults.ts";
+import type { EventOf, Past } from "./past.ts";
+
+type Taken = EventOf<"actionTaken">;
+
+/** An action as a clause such as "you restarted n1", and as a step. */
+export function deed(past: Past, taken: Taken, lane: string): Finding {
+  const done = tell`${actionWords(taken.event, `${past.actorOf(taken)} `)}`;
+  return shown(done, step(taken, sentenceOf(opening(done)), [], { lane }));
+}
+
+export const actionIn = (past: Past, turn: Turn | undefined): Taken | null =>
+  past.last("actionTaken", (one) => one.turn === turn);
+
+/** A clause such as "you restarted n1", with the steps of that action and of the fault that it ended. */
+export interface Remedy extends Finding {
+  readonly taken: Taken;
+}
+
+const STOPPAGES: readonly Fault["kind"][] = ["down", "paused", "held", "fullDisk"];
+
+/** The last action after `sinceId` that ended a stoppage of these nodes, or a cut between the first and another. */
+export function remedy(past: Past, nodes: readonly number[], sinceId: number): Remedy | null {
+  const isBetween = ({ kind, target, to }: Fault): boolean =>
+    kind === "cut"
+      ? [target, to].includes(nodes[0]!) && nodes.includes(target) && nodes.includes(to)
+      : STOPPAGES.includes(kind) && nodes.includes(target);
+  const ended = past.faults.all
+    .filter((one) => one.endId > sinceId && one.endId < Infinity && isBetween(one))
+    .sort((one, other) => other.endId - one.endId);
+  for (const fault of ended) {
+    const taken = actionIn(past, past.event(fault.endId)?.turn);
+    if (taken === null) continue;
+    const done = deed(past, taken, nodeName(fault.kind === "cut" ? nodes[0]! : fault.target));
+    return { ...shown(done, faultStep(fault, [])), taken };
+  }
+  return null;
+}
+
+/** The kinds of the actions and admin commands that can lead to a metadata command. */
+const REQUESTS: Partial<Record<MetadataCommand["kind"], readonly string[]>> = {
+  createTopic: ["createTopic"],
+  deleteTopic: ["deleteTopic"],
+  createPartitions: ["createPartitions"],
+  alterTopic: ["alterTopic"],
+  reassignPartition: ["reassign", "rebalance"],
+  removeNode: ["removeNode", "repair"],
+  setPartitionLeader: ["electPreferredLeaders"],
+  updateIsr: ["alterIsr"],
+};
+
+/** The action that requested an applied command. Null if an external client or a broker did. */
+export function requestFor(now: Past, applied: EventOf<"commandApplied">): Finding | null {
+  const [past, { command }] = [now.before(applied), applied.event];
+  const isRequest = (action: Action): boolean => {
+    const asked = action.kind === "admin" ? action.command : action;
+    // The action of this name is about a consumer group.
+    if (action.kind === "rebalance") return false;
+    return REQUESTS[command.kind]?.includes(asked.kind) === true && agree(asked, command);
+  };
+  const taken = past.last("actionTaken", ({ event }) => isRequest(event.action));
+  const done = lastCommand(past, (one) => one.kind === command.kind && agree(one, command));
+  if (taken === null || taken.id < (done?.id ?? 0)) return null;
+  return deed(past, taken, "c1");
+}
+
+/** Whether two commands have the same target, as far as both name one. */
+function agree(one: object, other: object): boolean {
+  return ["topic", "partition", "node", "replicas", "partitionCount"].every((field) => {
+    const [own, others]: unknown[] = [Reflect.get(one, field), Reflect.get(other, field)];
+    return own == null || others == null || JSON.stringify(own) === JSON.stringify(others);
+  });
+}
+
+/** The newest matching command that had an effect, on the first node that applied it. */
+export function lastCommand(
+  past: Past,
+  matches: (command: MetadataCommand) => boolean,
+): EventOf<"commandApplied"> | null {
+  return past
+    .all("commandApplied", ({ event }) => event.noOpReason === null && matches(event.command))
+    .reduce<EventOf<"commandApplied"> | null>(
+      (newest, one) => (one.event.index > (newest?.event.index ?? 0) ? one : newest),
+      null,
+    );
+}
+
+/** "entry 12", with the steps of its proposal and its commit. The entry of an earlier link in a chain has only the latter. */
+export function commandEntry(
+  now: Past,
+  { event: { index } }: EventOf<"commandApplied">,
+  effect: RichText,
+  isEarlier = false,
+): Finding {
+  const entry = isEarlier ? null : committedEntry(now, index);
+  return shown(
+    tell`${entryNoun(index)}`,
+    entry && proposalStep(entry),
+    commitStep(now, index, effect),
+  );
+}

@@ -1,0 +1,114 @@
+import { expect, test } from "vitest";
+import { plainText } from "../../base/richText.ts";
+import { CauseLog, World } from "../../sim/index.ts";
+import { scriptedRun } from "../../sim/story/scriptedRun.ts";
+import type { Explanation } from "../model/why.ts";
+import type { WorldView } from "../model/world.ts";
+import { Projector } from "../project.ts";
+import { explain } from "./explain.ts";
+
+/** With this seed, n2 is the Raft leader, and n1, n2 and n3 lead partitions 0, 1 and 2. */
+const START = "cluster seed=1042; run 2s; createTopic orders partitionCount=3; run 2s";
+
+interface Played {
+  readonly view: WorldView;
+  readonly ask: (ref: string | undefined) => Explanation;
+}
+
+function play(script: string): Played {
+  const { run, endsAtUs } = scriptedRun(`${START}; ${script}`.replaceAll("; ", "\n"));
+  const [causes, projector] = [new CauseLog(), new Projector()];
+  const world = new World(run, { causes, onEvent: projector.onEvent, checkers: false });
+  world.runUntil(endsAtUs);
+  const view = projector.project(world);
+  const { events } = view;
+  return { view, ask: (ref = "") => explain({ ref, atUs: endsAtUs }, { world, causes, events }) };
+}
+
+/** The actions among the steps, after those of `START`. */
+const actionsOf = ({ steps }: Explanation): string[] =>
+  steps.filter(({ what }) => plainText(what).startsWith("You ")).map(({ source }) => source);
+
+const ADD = "addNode; run 2s";
+const MOVE = "admin reassign orders-0 4,2,3";
+const WIPE = "wipeDisk n1; run 1s; restart n1; run 4s";
+const TEAR = "tear n1; produce orders 0 key=a value=x; run 3s";
+
+test.each<[script: string, result: string, answer: RegExp, actions: string[]]>([
+  [
+    "createTopic b; run 1s",
+    "Topic b was created",
+    /create the topic b, .* entry 12 /,
+    ["createTopic"],
+  ],
+  ["deleteTopic orders; run 1s", "was deleted", /delete the topic .* entry 12 /, ["deleteTopic"]],
+  [
+    "deleteTopic orders; run 1s; createTopic orders; run 1s; createTopic b; run 1s",
+    "Topic orders was created",
+    /create the topic orders, .* entry 13 /,
+    ["createTopic"],
+  ],
+  ["kill n1; run 3s", "is the partition leader", /powered off n1\. Entry 13 made n2/, ["kill"]],
+  [
+    "kill n1; run 3s; restart n1; run 2s",
+    "joined the ISR",
+    /after you restarted n1/,
+    ["kill", "restart"],
+  ],
+  ["cut n1; run 3s; heal; run 2s", "no longer fenced", /after you healed/, ["cut", "heal"]],
+  [
+    "kill n1; run 3s; cut n3; run 100ms; heal; restart n1; run 3s",
+    "n1 is no longer fenced",
+    /after you restarted n1/,
+    ["kill", "restart"],
+  ],
+  [
+    "kill n1; run 2s; kill n3; run 4s; restart n1; run 4s",
+    "is the Raft leader",
+    /could not reach a majority until you restarted n1/,
+    ["kill", "kill", "restart"],
+  ],
+  [
+    "kill n3; run 100ms; restart n3; run 2s; kill n2; run 4s",
+    "is the Raft leader",
+    /because you powered off n2\.$/,
+    ["kill"],
+  ],
+  [ADD, "n4 is a voter", /caught up as a learner.* you added a node/, ["addNode"]],
+  [`${ADD}; kill n4; removeNode n4; run 3s`, "no longer a voter", /remove n4/, ["removeNode"]],
+  [`${ADD}; ${MOVE}; run 2s`, "has moved", /n4 had caught up.* removed n1/, ["admin"]],
+  [
+    `${ADD}; cut n4; ${MOVE}; run 2s`,
+    "is moving",
+    /n4 cannot catch up.* isolated n4/,
+    ["cut", "admin"],
+  ],
+  [
+    `${ADD}; createTopic b replicationMode=raft; run 2s; admin reassign b-0 4,2,3; run 4s`,
+    "has moved",
+    /n4 had caught up and joined the partition's Raft group/,
+    ["admin"],
+  ],
+  [WIPE, "was removed", /^You wiped the disk on n1, and n1 reported/, ["wipeDisk"]],
+  [WIPE, "a voter again", /rejoin, because you wiped the disk on n1/, ["wipeDisk"]],
+  [`${TEAR}; restart n1; run 300ms`, "recovered", /restarted n1.* torn write/, ["tear", "restart"]],
+  [TEAR, "is the partition leader", /torn write/, ["tear"]],
+  ["consume orders 0; run 1s", "read no records", /high watermark of orders-0 was 0/, []],
+  [
+    "cut n3; run 3s; deleteTopic orders; run 2s; readMetadata n3 local; run 300ms",
+    "A read on n3",
+    /committed “delete orders”, but n3 had not applied it/,
+    ["cut"],
+  ],
+])("after “%s”, the answer to “%s” names its cause", (script, result, pattern, actions) => {
+  const { view, ask } = play(script);
+  const explanation = ask(
+    view.events.findLast(({ what }) => plainText(what).includes(result))?.subject,
+  );
+  expect(plainText(explanation.answer)).toMatch(pattern);
+  expect(actionsOf(explanation)).toEqual(actions);
+  const untraced = view.events.filter(
+    ({ importance, subject }) => importance === 2 && ask(subject).steps.length === 0,
+  );
+  expect(untraced.map(({ what }) => plainText(what))).toEqual([]);
+});
