@@ -278,7 +278,7 @@ export class Projector {
     return {
       ...slices,
       sentence: this.#sentence(scene, context),
-      timeline: context.isManual ? null : timelineView(this.#step, world.nowUs),
+      timeline: context.isManual ? null : timelineView(this.#step, scene),
       suggestion: this.#suggest(scene, context.actionKinds),
     };
   }

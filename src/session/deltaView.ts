@@ -43,7 +43,7 @@ export class DeltaView {
   readonly templates: Templates;
   /** The numbers that differ, in the format of `DeltaWriter`. */
   readonly changes: string;
-  readonly rest: Omit<WorldView, keyof Templates>;
+  readonly rest: Omit<WorldView, keyof Templates | keyof typeof LEFT_OUT>;
   /** Message templates by label, shared by all keyframes of a run. */
   readonly #known: Map<string, FlightView>;
   /** The additional memory that this keyframe uses, in units of about 100 bytes. */
@@ -69,7 +69,10 @@ export class DeltaView {
       flights: flights.map((flight) => templateOfFlight(flight, this.#known, writer)),
     };
     this.changes = writer.text();
-    this.rest = { ...rest, ...LEFT_OUT, writes, pending };
+    const kept: Partial<WorldView> = Object.fromEntries(
+      Object.entries(rest).filter(([key]) => !(key in LEFT_OUT)),
+    );
+    this.rest = { ...(kept as typeof rest), writes, pending };
     const listed = flights.length + writes.length + pending.length;
     const changed = TEMPLATE_COST * writer.newTemplates + this.changes.length / CHARACTERS_PER_COST;
     this.cost = BASE_COST + listed + changed;
@@ -77,7 +80,11 @@ export class DeltaView {
 
   /** Rebuilds the view. Each call creates new objects wherever numbers changed. */
   view(): WorldView {
-    return { ...this.rest, ...restored(this.templates, new DeltaReader(this.changes)) };
+    return {
+      ...this.rest,
+      ...LEFT_OUT,
+      ...restored(this.templates, new DeltaReader(this.changes)),
+    };
   }
 }
 

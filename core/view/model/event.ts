@@ -36,6 +36,6 @@ export interface SentenceView {
 export interface TimelineView {
   /** The action, followed by at most three results, oldest first. */
   readonly lines: readonly Pick<EventView, "id" | "atUs" | "what" | "tone">[];
-  /** Whether some time has passed since the action without any important event. */
+  /** Whether a leader has stayed at work for some time since the action, without any important event. */
   readonly isUneventful: boolean;
 }

@@ -11,6 +11,7 @@ function narrate(narration: Narration) {
   projector.narrate(narration);
   const world = new World(firstVisit(1), { onEvent: projector.onEvent });
   world.runUntil(10_000_000);
+  for (const action of world.run.actions) projector.setupActions.add(action);
   const { events, sentence } = projector.project(world);
   return {
     what: events.map(({ what }) => plain(what)),

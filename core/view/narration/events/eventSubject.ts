@@ -51,16 +51,16 @@ export function eventSubject(
   { id, event }: WorldEvent,
   draft: EventDraft,
 ): Pick<EventView, "subject" | "isIntervention"> {
-  if (draft.importance === 1 && !isTraced(event, draft)) return {};
+  if (draft.importance === 1 && !isTraced(event)) return {};
   return { subject: `event:${id}`, ...(isIntervention(event) && { isIntervention: true }) };
 }
 
-function isTraced(event: Event, { tone }: EventDraft): boolean {
+function isTraced(event: Event): boolean {
   switch (event.kind) {
     case "commandApplied":
       return event.noOpReason === null;
     case "requestEnded":
-      return tone !== "ok";
+      return true;
     case "readProgressed":
       return event.read.state !== "confirming";
     default:

@@ -107,9 +107,11 @@ function rankOf({ event, view }: News): Rank | null {
   if (view.drama === "loss" || view.drama === "violation") return "disaster";
   if (event.kind === "commandApplied")
     return event.noOpReason === null ? commandRank(event.command) : null;
-  // A request that fails is usually retried, and one that succeeds has a more telling result.
-  if (event.kind === "requestEnded")
-    return view.importance === 2 && view.tone === "ok" ? "outcome" : "response";
+  if (event.kind === "requestEnded") {
+    // A request that fails is usually retried, and a change that succeeds has a more telling result.
+    if (view.importance === 1 || view.tone === "warn") return "response";
+    return view.tone === "bad" ? "duplicate" : "outcome";
+  }
   if (view.importance === 1) return null;
   switch (event.kind) {
     // A duplicate is acknowledged like a new record, which would hide it.

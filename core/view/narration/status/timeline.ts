@@ -1,12 +1,13 @@
 import type { TimelineView } from "../../model/event.ts";
 import { byImportance, isResponse } from "./results.ts";
 import { isOld } from "./sentence.ts";
+import type { Scene } from "./sentence.ts";
 import type { Step } from "./step.ts";
 
 const RESULTS_MAX = 3;
 
 /** Null until the user acts, and after a read-only action. */
-export function timelineView(step: Step, nowUs: number): TimelineView | null {
+export function timelineView(step: Step, { nowUs, summary }: Scene): TimelineView | null {
   const { action, results, startId } = step;
   if (action === null) return null;
   const changes = results.filter((one) => !isResponse(one));
@@ -20,6 +21,7 @@ export function timelineView(step: Step, nowUs: number): TimelineView | null {
     ],
     isUneventful:
       results.length === 0 &&
+      summary.leader !== null &&
       isOld(action.atUs, nowUs) &&
       step.news.every(({ atUs }) => atUs === action.atUs),
   };
