@@ -6,7 +6,7 @@ import { plainText } from "../../shared/glyph/Rich.tsx";
 import { openingText } from "../../shared/openingText.ts";
 
 /** A longer headline is set in smaller type, so that the ring keeps its size. */
-const SHORT_MAX = 56;
+const SHORT_MAX = 44;
 
 /** The latest event or the cluster's state, with its Why? button or, if there is no cause to trace, its reason. */
 export function Headline(): ReactNode {

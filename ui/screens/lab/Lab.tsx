@@ -25,7 +25,7 @@ export function Lab(): ReactNode {
     <>
       <LabBar />
       <main aria-busy={isOpening} className={`lab-body ${layout}`}>
-        <Cluster hasRing />
+        <Cluster hasRing hasTimeline={tab === null} />
         {tab === null ? null : <Tools tab={tab} />}
         <div className="lab-controls">{isWhy ? <WhyActions /> : <Actions />}</div>
         <Subject />

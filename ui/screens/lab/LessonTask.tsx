@@ -7,14 +7,18 @@ import { primaryAction } from "../lesson/primaryAction.ts";
 import { PrimaryButton } from "../lesson/PrimaryButton.tsx";
 import { withoutMarkup } from "../lesson/spans.ts";
 import { Steps } from "../lesson/Steps.tsx";
+import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
+
+/** The first visit has only questions, which make no sense without its scenes. */
+export const hasTask = (lesson: PageState["lesson"]): boolean =>
+  lesson !== null && (lesson.title !== "" || lesson.exercise !== null);
 
 /** A lesson that continues in the Lab: its open question, its exercise, or its current text. */
 export function LessonTask(): ReactNode {
   const lesson = useView((state) => state.lesson);
   const isPaused = useView(({ playback }) => playback.mode === "paused");
-  // The first visit has only questions, which make no sense without its scenes.
-  if (lesson === null || (lesson.title === "" && lesson.exercise === null)) return null;
+  if (lesson === null || !hasTask(lesson)) return null;
   const title = lesson.title === "" ? "First visit" : withoutMarkup(lesson.title);
   const { exercise } = lesson;
   const question = lesson.phase === "predict" ? lesson.question : null;
