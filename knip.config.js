@@ -4,7 +4,11 @@ import { entryPoints } from "./scripts/build/entryPoints.mjs";
 export default {
   workspaces: {
     ".": {
+      // The plugin would run Playwright's configs, which install browsers.
+      playwright: false,
       entry: [
+        "{playwright,crossBrowser}.config.ts",
+        "e2e/**/*.spec.ts",
         "e2e/cluster.ts",
         "src/firstPaint.ts",
         "src/worker.ts",
