@@ -1,5 +1,5 @@
 import type { NodeId } from "../base/ids.ts";
-import { isAlive } from "./clusterMetadata.ts";
+import { hasFullDisk, isAlive } from "./clusterMetadata.ts";
 import type { ClusterMetadata, PartitionMetadata } from "./clusterMetadata.ts";
 import type { DiskShortage, ReportDiskShortage } from "./command.ts";
 import { changed, noOp } from "./commandApplied.ts";
@@ -37,7 +37,7 @@ export function lacksSpace(state: ClusterMetadata, node: NodeId, group: number):
 
 /** The voters with full disks, if a partition's Raft group can commit with them but not without. */
 export function blockingDisks(state: ClusterMetadata, of: PartitionMetadata): readonly NodeId[] {
-  const full = of.isr.filter((node) => shortageOf(state, node).isFull);
+  const full = of.isr.filter((node) => hasFullDisk(state, node));
   if (full.length === 0 || of.group === 0) return [];
   const isUp = (node: NodeId): boolean => isAlive(state, node);
   const isUsable = (node: NodeId): boolean => isUp(node) && !full.includes(node);
