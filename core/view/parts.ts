@@ -1,6 +1,8 @@
 /** The parts of this layer that only the page uses. This entry point is not published. */
+export { majorityOf } from "../metadata/majority.ts";
 export { historyView } from "./cluster/historyView.ts";
 export { cutViews, linkViews } from "./cluster/nodeView.ts";
 export { runMark } from "./cluster/runMark.ts";
 export { NO_SUGGESTION } from "./model/suggestion.ts";
+export { isSplitVote } from "./narration/majority.ts";
 export { Projector } from "./project.ts";

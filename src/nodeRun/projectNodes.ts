@@ -16,7 +16,13 @@ import {
   snapshotIndex,
 } from "@chronik/core/sim/program";
 import type { FlightView, LogCellView, LogRowView, NodeView, WorldView } from "@chronik/core/view";
-import { cutViews, historyView, linkViews, NO_SUGGESTION } from "@chronik/core/view/parts";
+import {
+  cutViews,
+  historyView,
+  linkViews,
+  majorityOf,
+  NO_SUGGESTION,
+} from "@chronik/core/view/parts";
 import { brief, messageFacts, opText } from "./wording.ts";
 
 /** The view has this many entries on either side of the entry in question. */
@@ -166,7 +172,7 @@ function nodeView(
     votes: Object.fromEntries(
       [process, ...(role === "candidate" ? voters : [])].map((voter) => [voter.name, "granted"]),
     ),
-    votesNeeded: Math.floor(processes.length / 2) + 1,
+    votesNeeded: majorityOf(processes.length),
     isolated:
       processes.length > 1 && processes.every((other) => other === process || isCutFrom(other)),
     timer:

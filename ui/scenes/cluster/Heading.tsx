@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
-import { highestTerm, leaderOf, leadersOf, majorityOf } from "./group.ts";
+import { highestTerm, isSplit, leaderOf, leadersOf } from "./group.ts";
 import type { Member } from "./group.ts";
 import type { Situation } from "./memberWords.ts";
 
@@ -18,12 +18,6 @@ export function Heading({ members, situation, settings }: HeadingProps): ReactNo
   const { ballots, isController } = situation;
   const leader = leaderOf(members);
   const term = leader?.term ?? highestTerm(members);
-  const votes = ballots.filter((one) => one.state === "vote" && one.term === term);
-  const isSplit =
-    votes.length > 1 &&
-    votes.every(
-      ({ granted, rejected }) => rejected.length > 0 && granted.length < majorityOf(members),
-    );
   const role = isController ? "controller" : "leader";
   const rivals = leadersOf(members).map(({ name }) => name);
   const state =
@@ -31,7 +25,7 @@ export function Heading({ members, situation, settings }: HeadingProps): ReactNo
       ? `${rivals.join(" and ")} both lead`
       : leader !== undefined
         ? `${leader.name} is the ${role}`
-        : isSplit
+        : isSplit(members, ballots, term)
           ? "split vote"
           : `no ${role}`;
   return (

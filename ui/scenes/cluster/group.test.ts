@@ -2,7 +2,7 @@ import type { WorldView } from "@chronik/core/view";
 import { expect, test } from "vitest";
 import { sceneBox } from "../sceneBox.ts";
 import { clusterLayout, labLayout } from "./clusterLayout.ts";
-import { ballotsOf, raceOf, removalOf, timerFraction } from "./group.ts";
+import { ballotsOf, isSplit, raceOf, removalOf, timerFraction } from "./group.ts";
 import type { Member } from "./group.ts";
 import { deposerOf, detailLine } from "./memberWords.ts";
 import type { Situation } from "./memberWords.ts";
@@ -13,6 +13,7 @@ const group = (changes: Record<string, Partial<Member>> = {}): readonly Member[]
     (id) =>
       ({
         name: `n${id}`,
+        id,
         process: "running",
         processSinceUs: 0,
         membership: "voter",
@@ -42,6 +43,19 @@ const situationOf = (members: readonly Member[], more: Partial<Situation>): Situ
   removal: null,
   isController: false,
   ...more,
+});
+
+test("two candidates that reject each other split the vote only if no voter can decide it", () => {
+  const isSplitWith = (n3: Partial<Member>): boolean => {
+    const members = group({
+      n1: { ...candidate("n1"), votes: { n1: "granted", n2: "refused" } },
+      n2: { ...candidate("n2"), votes: { n1: "refused", n2: "granted" } },
+      n3,
+    });
+    return isSplit(members, ballotsOf(members), 2);
+  };
+  expect(isSplitWith({})).toBe(false);
+  expect(isSplitWith({ process: "crashed" })).toBe(true);
 });
 
 test("credits an election to the shortest timeout only if that timeout started it", () => {

@@ -1,4 +1,5 @@
 import type { LogCellView, MemberRecordView, NodeView, WorldView } from "@chronik/core/view";
+import { isSplitVote, majorityOf as majorityOfCount } from "@chronik/core/view/parts";
 import { conditionOf } from "../marks/condition.ts";
 
 /** A node, with its state in the Raft group that the scene draws. */
@@ -27,7 +28,7 @@ export const isCampaigning = ({ role }: NodeView): boolean =>
   role === "candidate" || role === "preCandidate";
 
 export const majorityOf = (members: readonly Member[]): number =>
-  Math.floor(members.filter(isVoter).length / 2) + 1;
+  majorityOfCount(members.filter(isVoter).length);
 
 export const highestTerm = (members: readonly Member[]): number =>
   Math.max(0, ...members.map(({ term }) => term));
@@ -51,6 +52,31 @@ export interface Ballot {
   /** The candidate comes first. */
   readonly granted: readonly string[];
   readonly rejected: readonly string[];
+}
+
+/** Whether the votes that the candidates have counted show that the term's vote is split. */
+export function isSplit(
+  members: readonly Member[],
+  ballots: readonly Ballot[],
+  term: number,
+): boolean {
+  const counted = ballots.filter((one) => one.state === "vote" && one.term === term);
+  const idsOf = (matches: (member: Member) => boolean): number[] =>
+    members.filter((member) => isVoter(member) && matches(member)).map(({ id }) => id);
+  const undecided = idsOf(
+    (member) =>
+      isUp(member) &&
+      !member.isolated &&
+      !counted.some(({ granted }) => granted.includes(member.name)),
+  );
+  const configuration = { voters: idsOf(() => true), learners: [] };
+  return isSplitVote(
+    counted.map(({ granted }) => ({
+      configuration,
+      votes: idsOf(({ name }) => granted.includes(name)),
+      undecided,
+    })),
+  );
 }
 
 /** Whether the leader has led since `before`, so that its election is old news. */

@@ -1,3 +1,4 @@
+import { majorityOf as majorityOfCount } from "@chronik/core/view/parts";
 import { ballotsOf, isUp, isVoter, majorityOf } from "./group.ts";
 import type { Ballot, Member, Removal } from "./group.ts";
 
@@ -115,7 +116,7 @@ export function majorityTallies(
         ...slotsOf(namesOf(added), "learner"),
         ...slotsOf(Array<string>(count - present).fill(""), "none"),
       ],
-      majority: Math.floor(count / 2) + 1,
+      majority: majorityOfCount(count),
       was: null,
     };
   };

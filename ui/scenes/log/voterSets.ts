@@ -1,3 +1,4 @@
+import { majorityOf } from "@chronik/core/view/parts";
 import { entryAt, leaderLog } from "./facts.ts";
 import type { LogInput } from "./facts.ts";
 
@@ -33,7 +34,7 @@ export function voterSets({ world, isAnswerHidden }: LogInput): VoterSet[] {
     const voters = joint[name];
     const counted = voters.filter(counts);
     const hasMajority =
-      isAnswerHidden || subject === "" ? null : 2 * counted.length > voters.length;
+      isAnswerHidden || subject === "" ? null : counted.length >= majorityOf(voters.length);
     return { name, voters, subject, counted, hasMajority };
   });
 }

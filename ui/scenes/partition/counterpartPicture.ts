@@ -1,3 +1,4 @@
+import { majorityOf } from "@chronik/core/view/parts";
 import type { WorldView } from "@chronik/core/view";
 import { conditionOf } from "../marks/condition.ts";
 import type { Condition } from "../marks/condition.ts";
@@ -17,7 +18,7 @@ export function counterpartPicture(world: WorldView, focus: Focus): CounterpartP
   if (partition?.mode !== "raft") return null;
   const { name, replicaLogs } = partition;
   const upCount = replicaLogs.filter(({ alive }) => alive).length;
-  const hasMajority = upCount > replicaLogs.length / 2;
+  const hasMajority = upCount >= majorityOf(replicaLogs.length);
   const up = `${upCount} of ${replicaLogs.length} up`;
   const sent = world.sent.findLast(
     ({ id, partition: to }) => to === name && !focus.before?.sent.some((old) => old.id === id),

@@ -1,3 +1,4 @@
+import { majorityOf } from "@chronik/core/view/parts";
 import { formatList } from "@chronik/core/base";
 import type { DecisionView, ReadView, WorldView } from "@chronik/core/view";
 import { conditionOf } from "../marks/condition.ts";
@@ -179,7 +180,7 @@ function isrPicture(subject: Subject): IsrPicture {
   const isOffline = leader === null;
   if (mode === "raft") {
     const { voters = replicas, oldVoters = [] } = move?.members ?? {};
-    const needed = ({ length }: readonly string[]): number => Math.floor(length / 2) + 1;
+    const needed = ({ length }: readonly string[]): number => majorityOf(length);
     const majority =
       oldVoters.length > 0
         ? `majority: ${needed(oldVoters)} old, ${needed(voters)} new`
