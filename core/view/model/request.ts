@@ -20,6 +20,8 @@ export interface RequestView {
   readonly errorCode: number;
   /** The result, such as "offset 41", or a hint for an error, such as "n2 leads orders-1". */
   readonly text: string;
+  /** The request and its outcome as the client knows it, such as "n2 deleted topic users." */
+  readonly sentence?: string;
   /** The request in the Raft paper's words, such as "Record a to n1". Set only in the paper's scenarios. */
   readonly plainTitle?: string;
   /** The same request in Kafka's words, if it has a `plainTitle`. */

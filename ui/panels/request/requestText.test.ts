@@ -1,6 +1,6 @@
 import type { RequestView } from "@chronik/core/view";
 import { describe, expect, test } from "vitest";
-import { newestRequest, responseText, shortResponseText, requestTitle } from "./requestText.ts";
+import { newestRequest, responseText, requestTitle } from "./requestText.ts";
 
 const produce: RequestView = {
   id: 57,
@@ -47,19 +47,6 @@ describe("request text", () => {
     expect(
       responseText({ ...produce, kind: "fetch", state: "ok", text: "1 record", records }),
     ).toBe("1 record: k1=paid");
-  });
-
-  test("has a short form without the explanation", () => {
-    const refused = {
-      errorName: "NOT_LEADER_OR_FOLLOWER",
-      errorCode: 6,
-      text: "n2 is the partition leader",
-    };
-    expect(shortResponseText({ ...produce, state: "error", ...refused })).toBe(
-      "NOT_LEADER_OR_FOLLOWER (6)",
-    );
-    expect(shortResponseText({ ...produce, state: "ok", text: "offset 41" })).toBe("offset 41");
-    expect(shortResponseText(produce)).toBeNull();
   });
 
   test("falls back to a default for each state", () => {

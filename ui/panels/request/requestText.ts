@@ -16,7 +16,7 @@ export function requestTitle(request: RequestView): string {
 }
 
 /** For example "Produce to orders-1 via n2". */
-export function requestName({ kind, target, to, plainTitle }: RequestView): string {
+function requestName({ kind, target, to, plainTitle }: RequestView): string {
   return plainTitle ?? `${VERBS[kind]} ${target}${to === "" ? "" : ` via ${to}`}`;
 }
 
@@ -38,13 +38,6 @@ function outcomeText(request: RequestView): string | null {
   }
   if (error === "") return text;
   return request.text === "" ? error : `${error}: ${text}`;
-}
-
-/** A shorter form for the cluster diagram; null while pending. */
-export function shortResponseText(request: RequestView): string | null {
-  if (request.state === "waiting") return null;
-  if (request.errorName !== null) return `${request.errorName} (${request.errorCode})`;
-  return request.text === "" ? WORDS[request.state] : request.text;
 }
 
 const VERBS: Readonly<Record<RequestView["kind"], string>> = {

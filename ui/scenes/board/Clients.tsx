@@ -7,7 +7,7 @@ import { awaitedText } from "../../panels/request/pendingText.ts";
 import { hasFailed } from "../../panels/request/requestRows.ts";
 import type { RequestRow } from "../../panels/request/requestRows.ts";
 import { OriginalText, useOutcomeText, useRequestRows } from "../../panels/request/Requests.tsx";
-import { requestName, requestTitle, shortResponseText } from "../../panels/request/requestText.ts";
+import { requestTitle } from "../../panels/request/requestText.ts";
 import { useTab } from "../../screens/lab/tools/tabs.ts";
 import { countText } from "../../shared/countText.ts";
 import { useList } from "../../shared/hooks/useList.ts";
@@ -92,6 +92,7 @@ function Newest(row: RequestRow): ReactNode {
   );
   const isBad = record?.isLost === true || hasFailed(request);
   const outcome = record?.isLost ? `lost, though ${record.state}` : (wait ?? outcomeOf(request));
+  const line = record === undefined ? request.sentence : outcome;
   return (
     <Choice
       of={`request:${request.id}`}
@@ -109,8 +110,8 @@ function Newest(row: RequestRow): ReactNode {
       </span>
       <span aria-hidden="true">
         {record === undefined ? null : <SentTile record={record} />}
-        <span className={isBad ? "cut-short tone-bad" : "cut-short"} title={outcome}>
-          {record === undefined ? `${requestName({ ...request, to: "" })}: ${outcome}` : outcome}
+        <span className={isBad ? "request-line tone-bad" : "request-line"} title={line}>
+          {line}
         </span>
         {request.acks === null ? null : <code>acks={request.acks}</code>}
       </span>
@@ -118,11 +119,10 @@ function Newest(row: RequestRow): ReactNode {
   );
 }
 
-function outcomeOf(request: RequestView): string {
-  const { kind, state, acks, to } = request;
-  if (kind === "produce" && state === "ok")
-    return acks === "0" ? `sent to ${to}` : `acknowledged by ${to}`;
-  return request.errorName ?? shortResponseText(request) ?? "";
+/** Completes a sentence whose subject is the record's tile. */
+function outcomeOf({ state, acks, to, errorName, text }: RequestView): string {
+  if (state === "ok") return acks === "0" ? `sent to ${to}` : `acknowledged by ${to}`;
+  return errorName === null ? text : `failed with ${errorName}`;
 }
 
 /** A row per consumer group and transactional id. */

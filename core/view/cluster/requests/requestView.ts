@@ -3,6 +3,7 @@ import type { RequestOutcome, RequestRecord } from "../../../sim/index.ts";
 import { errorReason } from "../../narration/errorReason.ts";
 import { LastRequests } from "./lastRequests.ts";
 import { adminWords } from "./requestFacts.ts";
+import { adminTask, requestSentence } from "./requestSentence.ts";
 import { count, nodeName, seconds } from "../../narration/richText.ts";
 import { clientName, partitionName } from "../eventContext.ts";
 import type { RequestView } from "../../model/request.ts";
@@ -36,6 +37,7 @@ function requestView(request: RequestRecord): RequestView {
   const code = outcome.kind === "answered" ? outcome.errorCode : 0;
   const hint = outcome.kind === "answered" ? outcome.leaderHint : 0;
   const acks = facts.kind === "produce" ? ACKS[facts.acks] : null;
+  const text = outcomeText(request);
   return {
     id: request.id,
     kind: facts.kind,
@@ -50,7 +52,8 @@ function requestView(request: RequestRecord): RequestView {
     state: requestState(outcome),
     errorName: code === 0 ? null : errorName(code),
     errorCode: code,
-    text: outcomeText(request),
+    text,
+    sentence: requestSentence(request, text),
     leaderHint: hint === 0 ? null : nodeName(hint),
     records:
       outcome.kind === "answered"
@@ -166,20 +169,10 @@ function responseText(facts: RequestRecord["facts"], outcome: Outcome<"answered"
     case "createTopics":
       return "created";
     case "admin":
-      return adminResultText(outcome.result);
+      return adminTask(facts.command, outcome.result)[1];
     default:
       return "";
   }
-}
-
-/** Returns a short summary; the console shows the full result. */
-function adminResultText(result: Outcome<"answered">["result"]): string {
-  if (result === null) return "";
-  const [fact] = result.facts;
-  if (result.rows.length > 0 || fact === undefined) {
-    return count(result.rows.length, "row", "rows");
-  }
-  return `${fact.name} ${fact.value}`;
 }
 
 /** Names the leader or controller if the response has a hint, and otherwise explains the error. */
