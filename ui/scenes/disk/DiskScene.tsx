@@ -68,6 +68,10 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
   const invites = useView(({ lesson }) => lesson === null || lesson.phase === "exercise");
   const running = useView(({ world }) => world && runningText(world, partition?.topic));
   const isSyncing = useView(({ world }) => world?.readies[name]?.gate?.state === "writing");
+  const unsyncedBytes = useView(({ world }) => {
+    const disk = isLab ? world?.disks[name] : undefined;
+    return disk === undefined ? 0 : disk.sizeBytes - disk.durableBytes;
+  });
   const log = followed ?? partition?.name ?? METADATA_LOG;
   const world = useDiskWorld(log);
   useDetails("written", log);
@@ -81,7 +85,10 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
     ? replicas.slice(0, REPLICA_ROWS_MAX)
     : replicas.filter(({ node }) => node.name === name);
   const present = shown.map((facts) => {
-    const row = diskRow(facts, earlier.at(-1)?.world.writePaths[facts.node.name]);
+    const row = diskRow(
+      { ...facts, unsyncedBytes },
+      earlier.at(-1)?.world.writePaths[facts.node.name],
+    );
     // A warning states the conclusion that a prediction asks for.
     return isAnswerHidden && row.verdict?.tone === "warn" ? { ...row, verdict: null } : row;
   });

@@ -56,7 +56,7 @@ export function Row({ row, band, layout, isPresent, invites }: RowProps): ReactN
       <MemoryModule {...cache} {...band} isWiped={wipe === "power"} />
       {row.cache.length > 0 ? null : (
         <Words rect={{ ...cache, ...band }} isBad={wipe === "power"}>
-          {wipe === "power" ? "wiped" : "nothing to sync"}
+          {row.cacheText}
         </Words>
       )}
       <CallArrow

@@ -53,6 +53,15 @@ describe("a row of the Disk scene", () => {
     expect(rowText(diskRow(given))).toBe(text);
   });
 
+  test("reports the unsynced writes that are not among the log's items", () => {
+    const given = facts("durable");
+    expect(rowText(diskRow(given))).toContain("Page cache: nothing to sync.");
+    const node = { ...given.node, write: {} } as NodeView;
+    const text = rowText(diskRow({ ...given, node, unsyncedBytes: 174 }));
+    expect(text).toContain("Page cache: 174 bytes of other writes.");
+    expect(text).toContain("fsync(): other writes.");
+  });
+
   test("keeps a record's id when it moves from the page cache to the disk", () => {
     expect(diskRow(facts("durable")).disk[1]!.id).toBe(diskRow(facts("cache")).cache[0]!.id);
   });

@@ -19,6 +19,8 @@ export interface NodeFacts {
   readonly faults: DiskFaults;
   /** The items that the process has appended, but not written yet. */
   readonly queued: readonly Item[];
+  /** The unsynced bytes of the whole write-ahead log, where the scene shows that too. */
+  readonly unsyncedBytes?: number;
 }
 
 /** One cell. An item's most durable copy keeps its id from place to place, so that it slides along. */
@@ -54,6 +56,8 @@ export interface DiskRow {
   readonly wipe: "kill" | "power" | null;
   readonly memory: readonly Token[];
   readonly cache: readonly Token[];
+  /** The contents of the page cache while it has no cell. */
+  readonly cacheText: string;
   readonly disk: readonly Token[];
   readonly write: Call;
   readonly sync: Call;
@@ -65,7 +69,7 @@ export interface DiskRow {
 
 /** `past` is the same node's write path at an earlier time, which reveals the items that it got back. */
 export function diskRow(facts: NodeFacts, past?: WritePathView): DiskRow {
-  const { node, path, queued } = facts;
+  const { node, path, queued, unsyncedBytes = 0 } = facts;
   const wipe = path.crash?.cause ?? null;
   const cached = path.items.filter((item) => isCached(item) || item.wasUnsynced);
   const damaged = path.items.find(({ state }) => state === "damaged");
@@ -78,6 +82,12 @@ export function diskRow(facts: NodeFacts, past?: WritePathView): DiskRow {
     wipe,
     memory: node.process === "stopped" ? [] : [...cached, ...queued].map(inMemory),
     cache: cached.map((item) => inCache(item, wipe)),
+    cacheText:
+      wipe === "power"
+        ? "wiped"
+        : unsyncedBytes > 0
+          ? `${unsyncedBytes} bytes of other writes`
+          : "nothing to sync",
     disk: path.items.map((item) => onDisk(item, path, past)),
     write: writeCall(facts, cached.length > 0),
     sync: syncCall(facts, cached),
@@ -126,11 +136,11 @@ export function sharedCaption(rows: readonly DiskRow[]): Pick<DiskRow, "wipe" | 
 }
 
 /** Summarizes a row for a screen reader. */
-export function rowText({ node, memory, cache, disk, sync, verdict }: DiskRow): string {
-  const list = (tokens: readonly Token[]): string =>
+export function rowText({ node, memory, cache, cacheText, disk, sync, verdict }: DiskRow): string {
+  const list = (tokens: readonly Token[], empty = "nothing"): string =>
     tokens.flatMap(({ text, note }) => (text === "" ? [] : `${text} (${note})`)).join(", ") ||
-    "nothing";
-  const places = `Process memory: ${list(memory)}. Page cache: ${list(cache)}. Disk: ${list(disk)}.`;
+    empty;
+  const places = `Process memory: ${list(memory)}. Page cache: ${list(cache, cacheText)}. Disk: ${list(disk)}.`;
   return `${node.name}. ${places} ${sync.name}: ${sync.status[0]}.${verdict ? ` ${verdict.text}.` : ""}`;
 }
 
@@ -187,7 +197,10 @@ function writeCall({ faults, queued }: NodeFacts, hasWritten: boolean): Call {
   return { name, status: [queued.length > 0 ? "waiting" : "idle"], look: "dotted", tone: "quiet" };
 }
 
-function syncCall({ path, faults }: NodeFacts, cached: readonly WrittenItemView[]): Call {
+function syncCall(
+  { node, path, faults, unsyncedBytes }: NodeFacts,
+  cached: readonly WrittenItemView[],
+): Call {
   const name = "fsync()";
   const { crash } = path;
   const hasLied =
@@ -202,7 +215,7 @@ function syncCall({ path, faults }: NodeFacts, cached: readonly WrittenItemView[
           : null;
     return {
       name,
-      status: [fault ?? "idle"],
+      status: [fault ?? (unsyncedBytes && node.write !== null ? "other writes" : "idle")],
       look: "dotted",
       tone: fault === null ? "quiet" : "warn",
     };
@@ -241,7 +254,7 @@ function verdictOf(
     return { tone: "warn", text: "Reported as synced, but not on disk" };
   if (crash === null) return null;
   return cached.length === 0
-    ? { tone: "ok", text: "Nothing was unsynced" }
+    ? { tone: "ok", text: `No ${items[0]?.key === null ? "entry" : "record"} was unsynced` }
     : ofNode("ok", `keeps ${listed(cached)}`);
 }
 
