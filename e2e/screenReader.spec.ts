@@ -34,6 +34,7 @@ test("each step in Manual mode announces its headline, and so does Undo", async 
     await button(page, name).press("Enter");
     await settled(page);
     await expect.poll(heard).toContain(await page.getByRole("heading", { level: 1 }).textContent());
+    expect((await heard()).includes("You undid")).toBe(name.test("Undo"));
   }
 });
 

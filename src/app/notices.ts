@@ -16,6 +16,7 @@ export function describeNotice(notice: Notice): Toast | ProblemState {
       return toast(`You are now on branch ${notice.name}.`, detail, true);
     }
     case "undone":
+      if (notice.name === notice.from) return toast("You undid your last step.");
       return toast(
         `You are now on branch ${notice.name}.`,
         notice.kept
