@@ -88,6 +88,31 @@ test("five nodes and two clients fit, also above Metrics and a scene", async ({
   await expect.poll(() => labels.evaluateAll(overlapping)).toEqual([]);
 });
 
+test("Manual mode keeps the headline and Deliver all in view, also beside the last node", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?scenario=figure-8");
+  const deliverAll = page.getByRole("button", { name: "Deliver all", exact: true });
+  await expect(deliverAll).toBeInViewport({ ratio: 1 });
+  await deliverAll.tap();
+  await page.getByRole("group", { name: "Inbox of n5" }).getByRole("button").last().tap();
+  await expect(page.getByRole("heading", { level: 1 })).toBeInViewport({ ratio: 1 });
+  await expect(deliverAll).toBeInViewport({ ratio: 1 });
+});
+
+test("the client's line is a sentence that fits", async ({ cluster, page }) => {
+  await cluster.open("?scenario=three-brokers&paused=1");
+  const line = cluster.region("Requests").getByText(/^n2 created topic/);
+  for (const topic of ["users", "x".repeat(249)]) {
+    await cluster.createTopic({ topic, partitions: 1, replicationFactor: 1, minInsyncReplicas: 1 });
+    await expect(line).toHaveText(`n2 created topic ${topic}.`);
+    await expect(line).toBeInViewport({ ratio: 1 });
+    expect((await line.boundingBox())!.height).toBeLessThanOrEqual(44);
+    await expect(page.getByRole("button", { name: /^Why\? Create/ })).toBeInViewport({ ratio: 1 });
+  }
+});
+
 /** Runs in the page. Lists the pairs of elements that share more than an edge. */
 function overlapping(elements: readonly Element[]): string[] {
   return elements.flatMap((one, at) =>

@@ -6,10 +6,12 @@ import { areSameCommands } from "../../controls/command/command.ts";
 import type { Command } from "../../controls/command/command.ts";
 import { perform } from "../../controls/command/perform.ts";
 import { usePage, useView } from "../../pageContext.ts";
+import { AllInboxes } from "../../scenes/board/Inboxes.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import type { IconName } from "../../shared/glyph/Icon.tsx";
 import { ProduceForm } from "./ProduceForm.tsx";
 import { LEADER, MESSAGE, PRIMARY, actionInputs, selectionActions } from "./selectionActions.ts";
+import { showsBoard } from "./tools/tabs.ts";
 
 /** These selections have a main action of their own. */
 const WITHOUT_RECORDS: ReadonlySet<string> = new Set([
@@ -30,11 +32,16 @@ const UNTITLED: Readonly<Record<string, string>> = {
 export function Actions(): ReactNode {
   const selection = useView((state) => state.selection);
   const sections = group(useActions(), ({ section }) => section);
+  const manualGroup = useView((state) => {
+    const followed = state.world?.raft.followed;
+    return followed?.isManual && showsBoard(state) ? followed.partition : null;
+  });
   const node = selection !== null && "node" in selection ? selection.node : null;
   const kind = selection?.kind;
   const sends = kind === undefined || !WITHOUT_RECORDS.has(kind);
   return (
     <section className="lab-actions" aria-label={node === null ? "Actions" : `Actions on ${node}`}>
+      {manualGroup === null ? null : <AllInboxes raftGroup={manualGroup} />}
       {sends ? <ProduceForm hasFields={kind === "partition"} /> : null}
       {[...sections].map(([title, commands]) => (
         <div key={title} className={UNTITLED[title] ?? "action-group"}>
