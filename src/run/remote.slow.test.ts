@@ -150,7 +150,7 @@ test("without a chapter, delivers rounds, suggests what to do next, and keeps th
   expect(shown()).toEqual(opened);
 });
 
-test("delivers until quiet in one step, which Undo takes back without a branch or a toast", async () => {
+test("delivers until quiet in one step, which Undo takes back without a branch", async () => {
   await start("?scenario=paper-manual&speed=10");
   act({ kind: "timeOut", node: 2 });
   const before = shown();
@@ -160,7 +160,7 @@ test("delivers until quiet in one step, which Undo takes back without a branch o
   settle();
   expect(shown()).toEqual(before);
   expect(state()).toMatchObject({
-    toast: null,
+    toast: { text: "You undid your last step.", undo: false },
     branch: { name: "A", others: [] },
     playback: { inPast: false },
   });
