@@ -47,3 +47,34 @@ test("a column marks the records that it has no room for", async ({ cluster }) =
   await expect(piles.first()).toHaveAttribute("title", "offset 1: b=v; earlier records: 1");
   await expect(column.getByText("…")).toBeVisible();
 });
+
+test("the board names the entries of a failover, and links each to what it changed", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?seed=1042&paused=1");
+  const entries = page.getByRole("group", { name: "Newest entries" }).getByRole("img");
+  const tags = cluster.region("Partitions").getByRole("img", { name: /^Entry \d+ set / });
+  const link = page.locator(".board-link > path");
+  await expect(entries.first()).toHaveAccessibleName("Entry 8: Create orders");
+  await expect(tags).toHaveCount(0);
+
+  await cluster.kill("n1");
+  await cluster.runFor(5);
+  await expect(entries).toHaveText([/Fence n1/, /orders-0: leader n2/, /Three ISRs without n1/]);
+  await expect(cluster.logRow("n2")).toContainText("1earlier1fence1leader1ISR");
+  await expect(tags).toHaveCount(4);
+
+  const entry = cluster.logRow("n2").getByRole("img", { name: /^entry 13 / });
+  const tag = tags.first();
+  await expect(tag).toHaveAccessibleName("Entry 13 set the leader of orders-0");
+  for (const point of [() => entry.hover(), () => tag.focus()]) {
+    await page.mouse.move(0, 0);
+    await expect(link).toHaveCount(0);
+    await point();
+    await expect(link).toHaveAttribute("d", /^M/);
+    const [from, to, line] = await Promise.all([entry, tag, link].map((one) => one.boundingBox()));
+    expect(Math.abs(line!.x - from!.x - from!.width / 2)).toBeLessThan(5);
+    expect(Math.abs(line!.x + line!.width - to!.x)).toBeLessThan(60);
+  }
+});

@@ -25,6 +25,7 @@ const LOG_COLUMNS_MAX = 12;
 
 /** Enough for a lesson's exercise, which keeps showing an entry that the window has passed. */
 const EARLY_TERMS_MAX = 48;
+const TERM_STARTS_MAX = 3;
 
 /** The visible window of one node's log. */
 export interface NodeLog {
@@ -78,6 +79,26 @@ function termsBefore(broker: MemberSource | null, firstIndex: number): readonly 
     const term = at + 1 < raft.firstIndex ? 0 : raft.termAt((at + 1) as Index);
     return typeof term === "number" ? term : 0;
   });
+}
+
+/** Terms never decrease along a log, so a binary search finds where each starts. */
+function termStarts({ broker, lastIndex }: NodeLog): NonNullable<LogRowView["termStarts"]> {
+  const raft = broker?.raft ?? null;
+  if (raft === null) return [];
+  const starts = [];
+  for (let end = lastIndex; end >= raft.firstIndex;) {
+    const term = raft.termAt(end as Index);
+    if (typeof term !== "number" || starts.length === TERM_STARTS_MAX) break;
+    let index: number = raft.firstIndex;
+    while (index < end) {
+      const middle = Math.floor((index + end) / 2);
+      if (raft.termAt(middle as Index) === term) end = middle;
+      else index = middle + 1;
+    }
+    starts.push({ index, term });
+    end = index - 1;
+  }
+  return starts;
 }
 
 /** Ignores entries on disk that a new leader has already overwritten in memory. */
@@ -151,6 +172,7 @@ export function logRowView(
     progress: progress === null ? null : progressView(progress, log === leader),
     lastTerm: typeof lastTerm === "number" ? lastTerm : 0,
     earlyTerms: log.earlyTerms,
+    ...(log.earlyTerms.length === 0 && { termStarts: termStarts(log) }),
     topics: topics === undefined ? [] : cached(TOPIC_NAMES, topics, () => [...topics.keys()]),
     history: context.logHistories.get(log.process.node) ?? {},
   };

@@ -33,7 +33,7 @@ test("a failover is a fence, a new leader and the ISRs, each with what it change
   expect(captions(recent)).toEqual([
     "12 Fence n1",
     "13 orders-0: leader n2",
-    "14,15,16 3 ISRs without n1",
+    "14,15,16 Three ISRs without n1",
   ]);
   expect(effects(recent)).toEqual([
     "13 orders-0 leader",
@@ -51,7 +51,7 @@ test("an entry that is not committed has no effect", () => {
 
 test("the scenario's own entries have captions but no effects", () => {
   const recent = recentAfter(cluster());
-  expect(captions(recent)).toEqual(["8 Create orders", "9,10,11 3 partitions get replicas"]);
+  expect(captions(recent)).toEqual(["8 Create orders", "9,10,11 Three partitions get replicas"]);
   expect(recent).toMatchObject({ isSetup: true, effects: [] });
 });
 

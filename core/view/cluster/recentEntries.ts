@@ -6,7 +6,12 @@ import type { Entry } from "../../raft/message.ts";
 import type { WorldEvent } from "../../sim/index.ts";
 import { cached, Memo } from "../memo.ts";
 import type { EntryEffectView, EntryGroupView, RecentEntriesView } from "../model/log.ts";
-import { commandCaption, raftCaption, staleCaption } from "../narration/entryCaption.ts";
+import {
+  commandCaption,
+  pluralText,
+  raftCaption,
+  staleCaption,
+} from "../narration/entryCaption.ts";
 import type { EntryCaption } from "../narration/entryCaption.ts";
 import type { Step } from "../narration/status/step.ts";
 import { NO_METADATA } from "./appliedMetadata.ts";
@@ -100,7 +105,7 @@ export class RecentEntries {
             indexes,
             word,
             weight,
-            text: indexes.length === 1 ? text : [`${indexes.length} ${plural}`],
+            text: indexes.length === 1 ? text : [pluralText(indexes.length, plural)],
             isCommitted: indexes[0]! <= committedIndex,
           };
         }),

@@ -83,6 +83,8 @@ export interface LogRowView {
   readonly lastTerm?: number;
   /** The terms of the entries before the window, from entry 1; 0 if compacted. Empty once the log is long. */
   readonly earlyTerms?: readonly number[];
+  /** Once `earlyTerms` is empty, the first uncompacted index of the last few terms, newest first. */
+  readonly termStarts?: readonly { readonly index: number; readonly term: number }[];
   /** The state machine: the names of the topics that the node has applied. Empty if the node is down. */
   readonly topics?: readonly string[];
   /** Replaces `topics` if the state machine is a key-value store: "x=3" for each key. */

@@ -6,7 +6,7 @@ import type { Entry } from "../../raft/message.ts";
 import type { EntryCommand } from "../cluster/commands.ts";
 import type { EntryGroupView, LogCellView } from "../model/log.ts";
 import { commandText, entryFacts, entryWord } from "./commandText.ts";
-import { nodeName, plainText } from "./richText.ts";
+import { nodeName, plainText, spelled } from "./richText.ts";
 
 /** An entry in a few words. It names the command and claims no result, because the entry may never be committed. */
 export interface EntryCaption extends Pick<EntryGroupView, "word" | "weight" | "text"> {
@@ -68,6 +68,12 @@ export function commandCaption(command: MetadataCommand, before: ClusterMetadata
 /** Describes a command that the state machine rejected. */
 export const staleCaption = ({ word }: EntryCaption): EntryCaption =>
   caption(word, [MINOR, "without effect", "No effect"]);
+
+/** A small count is spelled out, because it follows the entries' indexes. */
+export function pluralText(count: number, plural: string): string {
+  const number = plural.startsWith("×") ? String(count) : spelled(count);
+  return `${number.charAt(0).toUpperCase()}${number.slice(1)} ${plural}`;
+}
 
 const caption = (word: string, [weight, plural, ...text]: Wording): EntryCaption => ({
   word,

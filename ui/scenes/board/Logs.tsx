@@ -1,9 +1,8 @@
-import type { LogCellView, LogRowView, WorldView } from "@chronik/core/view";
-import { memo } from "react";
+import type { LogCellView, LogHeadView, LogRowView, WorldView } from "@chronik/core/view";
+import { memo, useMemo } from "react";
 import type { CSSProperties, ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useView } from "../../pageContext.ts";
-import { useBrush } from "../../shared/brush.ts";
 import { countText } from "../../shared/countText.ts";
 import { Drawing } from "../../shared/glyph/Icon.tsx";
 import { useSize } from "../../shared/hooks/useSize.ts";
@@ -11,9 +10,9 @@ import type { CellLook } from "../marks/Cell.tsx";
 import { conditionOf } from "../marks/condition.ts";
 import { RaftNode } from "../marks/RaftNode.tsx";
 import { entrySentence, logSentence, snapshotText } from "./labels.ts";
-import { collapsedColumns, edgeOf, lastColumns, termAt } from "./logColumns.ts";
+import { columnWord, edgeOf, foldedColumns, lastColumns, termAt, wordsOf } from "./logColumns.ts";
 import type { LogColumn } from "./logColumns.ts";
-import { Choice, EntryName, RECENT_US, Tile, useSelect } from "./marks.tsx";
+import { brushedEntry, Choice, EntryName, RECENT_US, Tile, useSelect } from "./marks.tsx";
 import { MemberTags } from "./Moves.tsx";
 import { keyOf } from "../../shared/keys.ts";
 
@@ -73,20 +72,21 @@ interface LogsProps {
   readonly nodes: readonly string[];
   /** The number of columns; null for a partition's group, which shows as many entries as fit, with their contents. */
   readonly count: number | null;
-  /** Whether there is room for the whole log, the commit flag and the terms' names. */
+  /** Whether there is room for the commit flag and the terms' names. */
   readonly isFull: boolean;
 }
 
 const ENTRY_WIDTH_MIN = 16;
 const COLUMNS_MIN = 5;
+const NO_HEAD: LogHeadView = { firstIndex: 1, columns: [] };
 
 /** The Raft log of every broker, in shared columns. */
 export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: LogsProps): ReactNode {
   const [box, { width }] = useSize<HTMLElement>({ width: 0, height: 0 });
-  const windowLength = useView(({ world }) => world?.log.columns.length ?? 0);
+  const head = useView(({ world }) => world?.log ?? NO_HEAD);
   const count =
     fixedCount ??
-    Math.max(COLUMNS_MIN, Math.min(windowLength, Math.floor(width / ENTRY_WIDTH_MIN)));
+    Math.max(COLUMNS_MIN, Math.min(head.columns.length, Math.floor(width / ENTRY_WIDTH_MIN)));
   const logs = useView(({ world }) => world?.logs);
   const leader = useView(({ world }) => world?.summary.leader ?? null);
   const commit = useView(({ world }) => world?.summary.commit ?? 0);
@@ -95,7 +95,9 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
   const last = Math.max(0, ...rows.map((row) => row.tornIndex ?? row.lastIndex));
   const longest = rows.toSorted((a, b) => b.lastIndex - a.lastIndex)[0];
   const guide = logs?.[leader ?? ""] ?? longest;
-  const columns = isFull ? collapsedColumns(last, guide, rows) : lastColumns(last, count);
+  const columns =
+    fixedCount === null ? lastColumns(last, count) : foldedColumns(last, count, head, rows);
+  const words = useMemo(() => wordsOf(head), [head]);
   const newest = guide?.lastIndex ?? 0;
   return (
     <section
@@ -131,6 +133,7 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
           key={row.node}
           row={row}
           columns={columns}
+          wordOf={(column) => columnWord(row, column, head, words)}
           namesTerms={isFull && row === guide}
           emptyText={isAlone ? "No Raft log" : "empty"}
         />
@@ -173,14 +176,14 @@ function Quorum(): ReactNode {
 const edge = (columns: readonly LogColumn[], index: number): CSSProperties =>
   ({ "--edge": edgeOf(columns, index) }) as CSSProperties;
 
-/** A column's indexes. A narrow column shows only the last one. */
+/** A column's indexes. A narrow column shows only the last one, after a “≤”. */
 function Range({ from, to }: LogColumn): ReactNode {
   if (from === to) return <span>{countText(to)}</span>;
   if (to >= 100) return <span>≤{countText(to)}</span>;
   return (
     <span>
       <span className="board-spare">{from}–</span>
-      {to}
+      <span className="board-range-end">{to}</span>
     </span>
   );
 }
@@ -188,11 +191,12 @@ function Range({ from, to }: LogColumn): ReactNode {
 interface RowProps {
   readonly row: LogRowView;
   readonly columns: readonly LogColumn[];
+  readonly wordOf: (column: LogColumn) => string;
   readonly namesTerms: boolean;
   readonly emptyText: string;
 }
 
-function Row({ row, columns, namesTerms, emptyText }: RowProps): ReactNode {
+function Row({ row, columns, wordOf, namesTerms, emptyText }: RowProps): ReactNode {
   const { node, lastIndex } = row;
   const select = useSelect();
   const truncation = useView(({ world }) => recentTruncation(row, world));
@@ -231,7 +235,7 @@ function Row({ row, columns, namesTerms, emptyText }: RowProps): ReactNode {
       ) : (
         <div className="board-entries">
           {columns.map((column) => (
-            <Entries key={column.to} row={row} column={column} />
+            <Entries key={column.to} row={row} column={column} wordOf={wordOf} />
           ))}
           {hasSnapshot ? <Snapshot node={node} columns={columns} /> : null}
         </div>
@@ -262,13 +266,12 @@ function recentTruncation({ history }: LogRowView, world: WorldView | null): num
 function Entries({
   row,
   column,
-}: {
-  readonly row: LogRowView;
-  readonly column: LogColumn;
-}): ReactNode {
+  wordOf,
+}: Pick<RowProps, "row" | "wordOf"> & { readonly column: LogColumn }): ReactNode {
   const { from } = column;
   const to = Math.min(column.to, row.lastIndex);
-  const { lit, brush } = useBrush(`entry:${Math.max(from, to)}`);
+  const brush = { "data-ref": `entry:${Math.max(from, to)}` };
+  const lit = useView((state) => brushedEntry(state) >= from && brushedEntry(state) <= to);
   const isNamed = useView(({ world }) => world?.raft.followed !== undefined);
   if (to < from) {
     if (row.tornIndex !== from) return <span />;
@@ -285,6 +288,7 @@ function Entries({
     to > row.persistedIndex ? "unsynced" : row.appliedKnown && term > 0 ? "solid" : "pale";
   const cell = from === column.to ? row.cells.find(({ index }) => index === to) : undefined;
   const label = cell === undefined ? null : entrySentence(row.node, cell);
+  const word = wordOf({ from, to });
   const share = (to - from + 1) / (column.to - from + 1);
   return (
     <Tile
@@ -296,10 +300,16 @@ function Entries({
       {...(label === null
         ? { "aria-hidden": true }
         : { role: "img", "aria-label": label, tabIndex: -1 })}
+      data-from={from}
+      data-to={to}
       {...brush}
     >
       {isCompacted ? "S" : term === 0 ? "…" : `${isOneTerm(row, from, to) ? "" : "≤"}${term}`}
-      {isNamed && cell !== undefined ? <EntryName cell={cell} /> : null}
+      {!isNamed ? (
+        <small className="entry-name cut-short">{word.replace("isr", "ISR")}</small>
+      ) : cell === undefined ? null : (
+        <EntryName cell={cell} />
+      )}
     </Tile>
   );
 }

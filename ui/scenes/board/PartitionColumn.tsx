@@ -9,6 +9,7 @@ import { useList } from "../../shared/hooks/useList.ts";
 import type { CellLook } from "../marks/Cell.tsx";
 import { Pennant } from "../marks/Pennant.tsx";
 import { memberRole } from "../partition/memberRole.ts";
+import { EffectTag } from "./Effects.tsx";
 import { nodeSet, partitionSentence, replicaSentence } from "./labels.ts";
 import { Choice, recordText, Tile, useSelect } from "./marks.tsx";
 
@@ -63,6 +64,7 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
             <span className="board-flag">
               <span>High watermark</span> <b>{countText(highWatermark)}</b>
             </span>
+            <EffectTag partition={name} part="replicas" />
             <div className="board-indexes board-records" aria-hidden="true">
               <span>{replicaLogs.some((log) => countBefore(offsets[0]!, log) > 0) ? "…" : ""}</span>
               {offsets.map((offset) => (
@@ -77,7 +79,7 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
         return log === undefined ? (
           <div key={node} className="board-slot" />
         ) : (
-          <Replica key={node} partition={partition} log={log} />
+          <Replica key={node} partition={partition} log={log} isFull={isFull} />
         );
       })}
       <div className="board-foot">
@@ -89,6 +91,7 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
               ) : (
                 <>
                   <b>ISR</b> {nodeSet(nodes.filter((node) => isr.includes(node)))}
+                  <EffectTag partition={name} part="isr" />
                 </>
               )}
             </span>
@@ -132,10 +135,15 @@ interface ReplicaProps {
   readonly log: ReplicaLogView;
 }
 
-function Replica({ partition, log }: ReplicaProps): ReactNode {
+function Replica({
+  partition,
+  log,
+  isFull,
+}: ReplicaProps & Pick<ColumnProps, "isFull">): ReactNode {
   const { name, highWatermark, isr } = partition;
   const label = replicaSentence(partition, log);
   const [tone, note] = replicaNote(partition, log);
+  const tag = log.role === "leader" ? <EffectTag partition={name} part="leader" /> : null;
   const more = log.logEndOffset - highWatermark - 1;
   return (
     <div
@@ -148,7 +156,11 @@ function Replica({ partition, log }: ReplicaProps): ReactNode {
         <Records partition={partition} log={log} />
         {more > 0 ? <span className="board-more">+{countText(more)}</span> : null}
       </div>
-      <span className={`board-note tone-${tone}`}>{note}</span>
+      <span className={`board-note tone-${tone}`}>
+        {note}
+        {isFull ? tag : null}
+      </span>
+      {isFull ? null : tag}
       {note === "" ? null : (
         <WhyButton subject={`replica:${name}:${log.node}`} fact={`${name} on ${label}`} />
       )}

@@ -13,6 +13,7 @@ import { Drawing } from "../../shared/glyph/Icon.tsx";
 import { useDetails } from "../../shared/hooks/useDetails.ts";
 import { useList } from "../../shared/hooks/useList.ts";
 import { topicOf } from "../../shared/partitionName.ts";
+import { EffectTag } from "./Effects.tsx";
 import { partitionSentence } from "./labels.ts";
 import { Choice, RECENT_US, useSelect } from "./marks.tsx";
 import { MemberTags } from "./Moves.tsx";
@@ -96,6 +97,7 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
                       name={name}
                       nodes={nodes}
                       isFirst={name === names[0]}
+                      hasTag={names.length <= FEW_MAX}
                       details={name === moving ? "members" : name === wide ? "records" : null}
                     />
                   ))}
@@ -159,6 +161,7 @@ interface SlimColumnProps {
   readonly name: string;
   readonly nodes: readonly string[];
   readonly isFirst: boolean;
+  readonly hasTag: boolean;
   /** The contents of a wide column. */
   readonly details: "records" | "members" | null;
 }
@@ -167,6 +170,7 @@ const SlimColumn = memo(function SlimColumn({
   name,
   nodes,
   isFirst,
+  hasTag,
   details,
 }: SlimColumnProps): ReactNode {
   const select = useSelect();
@@ -192,6 +196,7 @@ const SlimColumn = memo(function SlimColumn({
           >
             {partition.partition}
           </Choice>
+          {hasTag ? <EffectTag partition={name} part="replicas" /> : null}
         </div>
         {nodes.map((node) => {
           const log = partition.replicaLogs.find((one) => one.node === node);
@@ -204,6 +209,9 @@ const SlimColumn = memo(function SlimColumn({
               className={partition.isr.includes(node) ? "board-slot in-isr" : "board-slot"}
             >
               {log === undefined ? null : <ReplicaMark role={log.role} isDown={!log.alive} />}
+              {hasTag && log?.role === "leader" ? (
+                <EffectTag partition={name} part="leader" />
+              ) : null}
               {details === "records" ? <SlimRecords name={name} node={node} /> : null}
               {details === "members" ? (
                 <MemberTags partition={name} node={node} />

@@ -1,6 +1,6 @@
 import type { LogCellView } from "@chronik/core/view";
 import type { ComponentProps, ReactNode } from "react";
-import type { Selection } from "../../page.ts";
+import type { PageState, Selection } from "../../page.ts";
 import { usePage } from "../../pageContext.ts";
 import { useBrush } from "../../shared/brush.ts";
 import type { CellLook } from "../marks/Cell.tsx";
@@ -9,6 +9,10 @@ import type { Hue } from "../marks/paint.ts";
 
 /** How long a change is pointed out, in simulated time. */
 export const RECENT_US = 2_000_000;
+
+/** The index of the hovered or focused entry, or 0. */
+export const brushedEntry = ({ brush }: PageState): number =>
+  brush?.startsWith("entry:") ? Number.parseInt(brush.slice("entry:".length)) : 0;
 
 export function useSelect(): (selection: Selection) => void {
   const { dispatch } = usePage();
