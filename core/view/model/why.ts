@@ -24,7 +24,7 @@ export interface Question {
    * | `isr:orders-0`, `replica:orders-0:n2` | Why replicas are missing from the ISR; why one left or joined it |
    * | `move:orders-0` | Why it is being reassigned, and which faults hold that up |
    * | `group:billing` | Why that consumer group last began to rebalance |
-   * | `fault:cut:n2>n1`, `fault:held:n2`, `fault:message:812` | The action behind a fault that is in force, and what it has caused |
+   * | `action:skewClock:n1`, `action:setLink:n2>n1` | The last such action, and what it has caused |
    * | `request:7`, `record`, `record:a` | Why it is still waiting, or was acknowledged, rejected, unanswered or lost |
    * | `duplicate:a`, `watermark:a` | Why the record with that key was stored twice, or its retry skipped; why consumers can read it, or not |
    * | `event:812`, `last:logTruncated:n3` | An event, by its id or as the last of its kind. |

@@ -5,7 +5,7 @@ import type { EventView } from "../model/event.ts";
 import { isIntervention } from "../narration/events/eventSubject.ts";
 import { nodeName, plainText, seconds } from "../narration/richText.ts";
 import { actionIn, deed } from "./action.ts";
-import { type Answer, answer, opening, quoted, type Reasons, shown, tell } from "./answer.ts";
+import { type Answer, answer, opening, quoted, type Reasons, tell } from "./answer.ts";
 import { explainCampaign, explainDefeat } from "./campaign.ts";
 import { explainWaiting } from "./cluster.ts";
 import { explainCommand } from "./metadata/command.ts";
@@ -197,21 +197,27 @@ export function explainAction(now: Past, taken: EventOf<"actionTaken">, views: V
   const effects = views
     .filter(({ id, importance }) => id > taken.id && importance === 2)
     .slice(0, EFFECTS_MAX)
-    .flatMap(({ id, what, why, tone }) => {
-      const one = now.event(id);
+    .flatMap((view) => {
+      const one = now.event(view.id);
       const found = one?.node && !isIntervention(one.event) && explainEvent(now, one, views);
-      const isEffect =
-        found && hasStep([found.reasons, found.marks, crashOrigins(now, found.reasons)], taken);
-      return isEffect ? step(one, what, why, { tone, isFolded: true }) : [];
+      if (!found) return [];
+      const marks = [found.reasons, found.marks];
+      const { what, why, tone } = view;
+      const isEffect = hasStep([marks, crashOrigins(now, marks)], taken);
+      return isEffect ? { text: what, marks: step(one, what, why, { tone, isFolded: true }) } : [];
     });
   const node = "from" in action ? action.from : "node" in action ? action.node : null;
-  const lane = typeof node === "number" ? nodeName(node) : "c1";
-  const { note } = actionDescription(action);
-  const done = tell`${opening(deed(now, taken, lane))} at ${seconds(taken.atUs)}`;
-  return answer("event", "What did that action cause?", [
-    shown(done, effects),
-    note !== undefined && quoted(note),
-  ]);
+  const done = deed(now, taken, typeof node === "number" ? nodeName(node) : "c1");
+  const [{ note }, effect] = [actionDescription(action), effects.at(-1)];
+  return answer(
+    "event",
+    `What followed after ${plainText(done.text)}?`,
+    [
+      tell`${opening(done)} at ${seconds(taken.atUs)}`,
+      effect ? tell`Among its effects: ${effect}` : note !== undefined && quoted(note),
+    ],
+    effects,
+  );
 }
 
 /** An action has no cause in the run, so the question is what it leaves the cluster waiting for. */

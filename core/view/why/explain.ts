@@ -26,12 +26,11 @@ import { crashOrigins } from "./disk.ts";
 import { explainTermElection } from "./election.ts";
 import { explainEntry, explainSurvival } from "./entry.ts";
 import { explainAction, explainEvent, isEventKind, ownReasons } from "./event.ts";
-import type { Fault } from "./faults.ts";
 import { explainMessage, explainReady } from "./message.ts";
 import { explainMove } from "./metadata/move.ts";
 import { explainNode, explainRole, explainTerm } from "./node.ts";
 import { explainIsr, explainPartition, explainReplica, findPartition } from "./partition.ts";
-import { isKind, Past, RunIndex } from "./past.ts";
+import { Past, RunIndex } from "./past.ts";
 import { explainProgress } from "./repair.ts";
 import { explainDuplicate, explainRequest, explainResponse, recordOf } from "./request.ts";
 
@@ -102,7 +101,7 @@ const EDITED: Reasons = [
 
 const OF_METADATA = "metadata:";
 const OF_RAFT =
-  /^(leader$|waiting$|(node|role|term|fault|campaign|quorum|progress|ready|entry|survival|election|message|delivery|last):)/;
+  /^(leader$|waiting$|(node|role|term|action|campaign|quorum|progress|ready|entry|survival|election|message|delivery|last):)/;
 
 /** Partitions and requests depend on the metadata group, whichever group is followed. */
 function groupOf(ref: string, causes: CauseLog, followed: number): number {
@@ -131,8 +130,16 @@ const numberOf = (text: string): number | null =>
 const nodeOf = (past: Past, name: string): number | null =>
   past.nodes.find((one) => nodeName(one) === name) ?? null;
 
-const placeOf = ({ kind, target, to }: Fault): string =>
-  kind === "message" ? String(target) : nodeName(target) + (to === 0 ? "" : `>${nodeName(to)}`);
+/** The names by which a reference can select an action of its kind. */
+function placesOf(action: Action): readonly string[] {
+  if (action.kind === "setLink") {
+    const [from, to] = [nodeName(action.from), nodeName(action.to)];
+    return action.bothWays ? [`${from}>${to}`, `${to}>${from}`] : [`${from}>${to}`];
+  }
+  if (action.kind === "holdStage") return [`${nodeName(action.node)}>${action.stage}`];
+  if ("message" in action) return [String(action.message)];
+  return "node" in action && action.node != null ? [nodeName(action.node)] : [""];
+}
 
 /** Builds a resolver for references that have only a name. */
 function about<Subject>(
@@ -177,13 +184,12 @@ const RESOLVERS: Readonly<Record<string, Resolver>> = {
       : null;
     return one && answerToEvent(past, one.id, events);
   },
-  fault: (past, kind, place, events) => {
-    const { event = null } =
-      past.faults.all.findLast(
-        (one) =>
-          one.kind === kind && one.toUs > past.atUs && (place === "" || place === placeOf(one)),
-      ) ?? {};
-    return isKind(event, "actionTaken") ? explainAction(past, event, events) : null;
+  action: (past, kind, place, events) => {
+    const taken = past.last(
+      "actionTaken",
+      ({ event: { action } }) => action.kind === kind && placesOf(action).includes(place),
+    );
+    return taken && explainAction(past, taken, events);
   },
   group: (past, name, detail, events) => {
     // A reference omits the colons of a group's name.

@@ -112,3 +112,34 @@ test.each<[script: string, result: string, answer: RegExp, actions: string[]]>([
   );
   expect(untraced.map(({ what }) => plainText(what))).toEqual([]);
 });
+
+test.each<[script: string, state: string, answer: RegExp, actions: string[]]>([
+  [
+    "setLink n2 n1 isCut=true; run 6s; backUpDisk n3; run 3s",
+    "is down",
+    /^You cut the link.* effects: n1 left/,
+    ["setLink"],
+  ],
+  ["setLink n1 n3 lossPercent=5 bothWays=true; run 3s", "drops 5%", /^You made/, ["setLink"]],
+  [
+    "skewClock n1 percent=110; run 3s",
+    "clock runs",
+    /^You set the clock rate on n1/,
+    ["skewClock"],
+  ],
+  ["powerCut; run 4s", "No node is running", /you powered off all nodes/, ["powerCut"]],
+])("after “%s”, the state “%s” has an answer of its own", (script, state, pattern, actions) => {
+  const { view, ask } = play(script);
+  expect(plainText(view.sentence.what)).toContain(state);
+  const explanation = ask(view.sentence.subject);
+  expect(plainText(explanation.answer)).toMatch(pattern);
+  expect(actionsOf(explanation)).toEqual(actions);
+});
+
+test("a move that waits names the fault that holds it up, and one that has ended does not", () => {
+  const waiting = `${ADD}; kill n4; ${MOVE}; run 3s`;
+  expect(plainText(play(waiting).ask("move:orders-0").answer)).toContain("you powered off n4");
+  const { title, steps } = play(`${waiting}; restart n4; run 3s; kill n4`).ask("move:orders-0");
+  expect(title).toBe("Why did orders-0 start to move?");
+  expect(steps.filter(({ kind }) => kind === "fault")).toEqual([]);
+});

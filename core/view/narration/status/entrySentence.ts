@@ -13,7 +13,7 @@ import {
   nodesOf,
   onDisk,
 } from "./sceneWords.ts";
-import type { Scene, Sentences } from "./sentence.ts";
+import type { Scene, Sentences, Wording } from "./sentence.ts";
 import type { QuorumView } from "../../model/log.ts";
 import type { NodeView } from "../../model/node.ts";
 import type { RichText } from "../../model/text.ts";
@@ -21,7 +21,7 @@ import type { RichText } from "../../model/text.ts";
 /**
  * Describes the newest entry if it needs just one more ack or disk to be committed. Returns null otherwise.
  */
-export function decisiveEntry(scene: Scene): Sentences | null {
+export function decisiveEntry(scene: Scene): Wording | null {
   const { quorum, summary } = scene;
   if (quorum === null || summary.leader === null) return null;
   const voters = nodesOf(scene).filter(({ name }) =>
@@ -47,7 +47,7 @@ export function decisiveEntry(scene: Scene): Sentences | null {
 }
 
 /** Describes an entry that a lying disk has reported as durable. */
-export function entryReported({ quorum, nodes }: Scene): Sentences | null {
+export function entryReported({ quorum, nodes }: Scene): Wording | null {
   const holders = quorum === null ? [] : onDisk(quorum);
   const liars = holders.filter((name) => nodes[name]?.hasDiskLied).map((name) => nodes[name]!.id);
   if (quorum === null || liars.length === 0) return null;
@@ -65,7 +65,7 @@ function onEnoughDisks(
   scene: Scene,
   quorum: QuorumView,
   unacknowledged: readonly string[],
-): Sentences | null {
+): Wording | null {
   const leader = scene.summary.leader ?? "";
   if (unacknowledged.length === 0) return null;
   const acks = scene.flights.filter(
@@ -99,7 +99,7 @@ function oneMissing(
   quorum: QuorumView,
   voters: readonly NodeView[],
   candidates: readonly NodeView[],
-): Sentences {
+): Wording {
   const holders = onDisk(quorum);
   const [only, ...others] = candidates;
   const writing = candidates.filter(({ name }) => isWriting(scene, quorum, name));
@@ -162,7 +162,7 @@ const writes = ({ stages }: Scene["readies"][string], index: number): boolean =>
       name === "persist" && items.some(({ kind, index: at }) => kind === "entry" && at === index),
   );
 
-export function entryWaiting({ quorum }: Scene): Sentences | null {
+export function entryWaiting({ quorum }: Scene): Wording | null {
   if (quorum === null) return null;
   const holders = onDisk(quorum);
   const where =

@@ -80,10 +80,12 @@ function awaitingMetadata(scene: Scene): Sentences | null {
     return {
       what: say`${nameNoun(node.name)} is still starting.`,
       why: say`Unlike in the paper, a node starts Raft only once it can reach a majority.`,
+      subject: `role:${node.name}`,
     };
   return {
     what: say`${nameNoun(node.name)} is waiting for metadata.`,
     why: say`It opens its Raft group once it has caught up with the cluster's controller.`,
+    subject: `role:${node.name}`,
   };
 }
 
@@ -97,6 +99,7 @@ function manualElection(scene: Scene): Sentences | null {
     return {
       what: say`There is no Raft leader.`,
       why: say`Timers are stopped. Time out a node to start an election.`,
+      subject: "leader",
     };
   }
   return tally(scene, candidate);

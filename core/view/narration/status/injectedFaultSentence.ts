@@ -4,7 +4,7 @@ import type { ReadyStage } from "../../../broker/io.ts";
 import { flightLabel } from "../flightLabel.ts";
 import { milliseconds, nameNoun, say, seconds } from "../richText.ts";
 import { nodesOf } from "./sceneWords.ts";
-import type { Scene, Sentences } from "./sentence.ts";
+import type { Scene, Sentences, Wording } from "./sentence.ts";
 import type { LinkView } from "../../model/network.ts";
 import type { NodeView } from "../../model/node.ts";
 import type { ReadyStageView, ReadyView } from "../../model/ready.ts";
@@ -18,6 +18,7 @@ export function atBreakpoint(scene: Scene): Sentences | null {
     return {
       what: say`Ready ${ready.number} on ${nameNoun(name)} is stopped before ${READY_STAGE_TITLES[stage.name]}.`,
       why: say`A breakpoint is set there. ${CONSEQUENCES[stage.name]}`,
+      subject: `action:holdStage:${name}>${stage.name}`,
     };
   }
   return null;
@@ -50,6 +51,7 @@ export function heldMessage({ flights }: Scene): Sentences | null {
         ? say`You are holding the ${noun}.`
         : say`${held.length} messages are held, starting with the ${noun}.`,
     why: say`It has been held since ${seconds(first.heldAtUs)}; ${nodeOrClient(first.to)} will not receive it until it is released.`,
+    subject: `action:holdMessage:${first.id}`,
   };
 }
 
@@ -59,6 +61,10 @@ const nodeOrClient = (name: string) => (name.startsWith("n") ? nameNoun(name) : 
 export function faultyLink(scene: Scene): Sentences | null {
   const link = scene.links.find(({ isCut }) => isCut) ?? scene.links[0];
   if (link === undefined) return null;
+  return { ...linkFault(scene, link), subject: `action:setLink:${link.from}>${link.to}` };
+}
+
+function linkFault(scene: Scene, link: LinkView): Wording {
   const { from, to, isCut, lossPercent, extraLatencyUs } = link;
   const way = { text: `from ${from} to ${to}`, ref: link.id };
   if (isCut) return { what: say`The link ${way} is down.`, why: cutReason(scene, link) };
@@ -92,6 +98,7 @@ export function lossyNetwork({ network }: Scene): Sentences | null {
   return {
     what: say`Every link between brokers drops ${network.lossPercent}% of messages.`,
     why: say`Nodes resend as needed, but losing too many heartbeats in a row triggers an election.`,
+    subject: "action:setNetwork",
   };
 }
 
@@ -101,6 +108,7 @@ export function skewedClock(scene: Scene): Sentences | null {
   return {
     what: say`${nameNoun(node.name)}'s clock runs at ${node.clockPercent}% speed.`,
     why: say`${skewEffect(node)}`,
+    subject: `action:skewClock:${node.name}`,
   };
 }
 

@@ -49,11 +49,15 @@ export type Scene = Pick<
 export interface Sentences {
   readonly what: RichText;
   readonly why: RichText;
-  readonly subject?: string;
+  /** The fact that "Why?" asks about. */
+  readonly subject: string;
   readonly eventId?: number;
   /** Set for a state that matters less than any result of the last action. */
   readonly isRoutine?: true;
 }
+
+/** A headline whose caller knows its fact. */
+export type Wording = Pick<Sentences, "what" | "why">;
 
 /**
  * The status sentence of a run whose timers are running: the most important result of the last action, or an event
@@ -87,13 +91,8 @@ export const isOld = (atUs: number, nowUs: number): boolean => atUs < nowUs - EV
 
 export function newsSentence(news: News | undefined): Sentences | null {
   if (news === undefined) return null;
-  const { id, what, why, subject, isIntervention } = news.view;
-  return {
-    eventId: id,
-    what,
-    why,
-    ...(subject !== undefined && { subject: isIntervention ? "waiting" : subject }),
-  };
+  const { id, what, why, isIntervention } = news.view;
+  return { eventId: id, what, why, subject: isIntervention ? "waiting" : `event:${id}` };
 }
 
 export const waitingProduce = (scene: Scene): RequestView | null =>

@@ -11,6 +11,7 @@ export function standaloneSentence(scene: Scene): Sentences | null {
     return {
       what: say`${n} runs alone, without Raft.`,
       why: say`There is no election or quorum: a write is committed once it is on its disk.`,
+      subject: `role:${node.name}`,
       isRoutine: true,
     };
   }
@@ -19,5 +20,6 @@ export function standaloneSentence(scene: Scene): Sentences | null {
       ? say`${n}'s log is corrupted, and there is no other replica.`
       : say`${n} is ${node.isPaused ? "paused" : "down"}, and no other node can take over.`,
     why: say`It runs without Raft, so its disk holds the only copy of the data.`,
+    subject: `role:${node.name}`,
   };
 }

@@ -42,7 +42,7 @@ import {
   votersOf,
 } from "./sceneWords.ts";
 import { waitingProduce } from "./sentence.ts";
-import type { Scene, Sentences } from "./sentence.ts";
+import type { Scene, Sentences, Wording } from "./sentence.ts";
 import type { NodeView } from "../../model/node.ts";
 import type { RequestView } from "../../model/request.ts";
 import type { RichText } from "../../model/text.ts";
@@ -108,7 +108,7 @@ function routine(kind: Kind): Kind {
 }
 
 /** Adds the fact to a sentence about the leader's newest entry. */
-function aboutEntry(kind: Kind): Kind {
+function aboutEntry(kind: (scene: Scene) => Wording | null): Kind {
   return (scene) => {
     const { logs, summary, quorum } = scene;
     const sentences = kind(scene);
@@ -163,7 +163,7 @@ function withoutMajority(scene: Scene): Sentences | null {
     why: isJoint(scene)
       ? say`${JOINT_RULE}`
       : say`${majorityText(configurationOf(scene), "nodes")} are needed; ${joined(lacks)}.`,
-    ...(active[0] && { subject: `quorum:${active[0].name}` }),
+    subject: active[0] ? `quorum:${active[0].name}` : "waiting",
   };
 }
 
@@ -221,7 +221,7 @@ export function recordWaiting({ sent, logs, summary }: Scene): Sentences | null 
   };
 }
 
-function waitingFor(scene: Scene, request: RequestView): Sentences {
+function waitingFor(scene: Scene, request: RequestView): Wording {
   const subject = requestNoun(request.id, "its request");
   if (scene.nodes[request.to]?.hasPower === false && scene.silenceTimeoutUs !== undefined) {
     return {
@@ -372,7 +372,7 @@ function nodesUnavailable(scene: Scene): Sentences | null {
   };
 }
 
-function quiet(scene: Scene): Sentences {
+function quiet(scene: Scene): Wording {
   const leader = scene.summary.leader ?? "";
   const followers = nodesOf(scene).filter(
     ({ name, membership }) => name !== leader && membership === "voter",

@@ -265,7 +265,7 @@ function election({ scene, step, decisions }: Outcome): Sentences | null {
   );
   if (rivals.length < 2) return newsSentence(last);
   return {
-    ...newsSentence(rivals[0]),
+    ...newsSentence(rivals[0])!,
     what: say`${nodeList(sorted(rivals.map(({ node }) => node)))} are candidates in ${termNoun(last.event.term)}.`,
     why: say`Each has voted for itself.`,
   };

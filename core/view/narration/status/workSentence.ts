@@ -13,6 +13,7 @@ export function catchingUp(scene: Scene): Sentences | null {
   return {
     what: say`${nameNoun(node.name)} needs a snapshot to catch up.`,
     why: say`The entries it needs are no longer in ${nameNoun(leader)}'s log.`,
+    subject: `progress:${node.name}`,
   };
 }
 
@@ -27,6 +28,7 @@ export function rebalancing({ groups }: Scene): Sentences | null {
       group.state === "preparing rebalance"
         ? say`The coordinator, ${nameNoun(group.coordinator)}, is waiting for the members to join.`
         : say`All members have joined; the group leader is assigning the partitions.`,
+    subject: `group:${group.name.replaceAll(":", "")}`,
   };
 }
 
@@ -43,10 +45,12 @@ export function moving({ partitions }: Scene): Sentences | null {
       ? say``
       : say` Then ${nameList(removingReplicas)} ${isAre(removingReplicas)} removed.`;
   const place = { text: partition.name, ref: `partition:${partition.name}` };
+  const subject = `move:${partition.name}`;
   if (move?.members !== undefined)
     return {
       what: say`${place} is moving ${move.isCanceled ? "back " : ""}to ${nameList(move.target)}.`,
       why: say`The move waits for ${move.waitsFor}.`,
+      subject,
     };
   return {
     what:
@@ -57,6 +61,7 @@ export function moving({ partitions }: Scene): Sentences | null {
       missing.length === 0
         ? say`All target replicas are in sync.${removal}`
         : say`${nameList(missing)} must catch up and join the ISR.${removal}`,
+    subject,
   };
 }
 
