@@ -14,6 +14,7 @@ import { step } from "./diagram.ts";
 import { commitStep, committedEntry, proposalStep } from "./entry.ts";
 import type { Fault } from "./faults.ts";
 import type { EventOf, Past } from "./past.ts";
+import { reachesMajority } from "./silence.ts";
 
 type Taken = EventOf<"actionTaken">;
 
@@ -26,15 +27,15 @@ export function deed(past: Past, taken: Taken, lane: string): Finding {
 export const actionIn = (past: Past, turn: Turn | undefined): Taken | null =>
   past.last("actionTaken", (one) => one.turn === turn);
 
-/** A clause such as "you restarted n1", with the steps of that action and of the fault that it ended. */
-export interface Remedy extends Finding {
-  readonly taken: Taken;
-}
-
 const STOPPAGES: readonly Fault["kind"][] = ["down", "paused", "held", "fullDisk"];
 
-/** The last action after `sinceId` that ended a stoppage of these nodes, or a cut between the first and another. */
-export function remedy(past: Past, nodes: readonly number[], sinceId: number): Remedy | null {
+/** The last action after `sinceId` that ended a stoppage of these nodes, or a cut between the first and another, with that fault. */
+export function remedy(
+  past: Past,
+  nodes: readonly number[],
+  sinceId: number,
+  isDecisive: (taken: Taken) => boolean = () => true,
+): Finding | null {
   const isBetween = ({ kind, target, to }: Fault): boolean =>
     kind === "cut"
       ? [target, to].includes(nodes[0]!) && nodes.includes(target) && nodes.includes(to)
@@ -44,12 +45,22 @@ export function remedy(past: Past, nodes: readonly number[], sinceId: number): R
     .sort((one, other) => other.endId - one.endId);
   for (const fault of ended) {
     const taken = actionIn(past, past.event(fault.endId)?.turn);
-    if (taken === null) continue;
+    if (taken === null || !isDecisive(taken)) continue;
     const done = deed(past, taken, nodeName(fault.kind === "cut" ? nodes[0]! : fault.target));
-    return { ...shown(done, faultStep(fault, [])), taken };
+    return shown(done, faultStep(fault, []));
   }
   return null;
 }
+
+/** The action after `sinceId` without which a node could not reach a majority. */
+export const regainedMajority = (past: Past, node: number, sinceId: number): Finding | null =>
+  remedy(
+    past,
+    [node, ...past.voters(node).all],
+    sinceId,
+    (taken) =>
+      !reachesMajority(past.before(taken), node) && reachesMajority(past.through(taken.turn), node),
+  );
 
 /** The kinds of the actions and admin commands that can lead to a metadata command. */
 const REQUESTS: Partial<Record<MetadataCommand["kind"], readonly string[]>> = {
@@ -75,7 +86,11 @@ export function requestFor(now: Past, applied: EventOf<"commandApplied">): Findi
   const taken = past.last("actionTaken", ({ event }) => isRequest(event.action));
   const done = lastCommand(past, (one) => one.kind === command.kind && agree(one, command));
   if (taken === null || taken.id < (done?.id ?? 0)) return null;
-  return deed(past, taken, "c1");
+  const controller = committedEntry(now, applied.event.index)?.node;
+  return shown(
+    deed(past, taken, "c1"),
+    controller !== undefined && regainedMajority(past, controller, taken.id),
+  );
 }
 
 /** Whether two commands have the same target, as far as both name one. */

@@ -3,7 +3,7 @@ import type { Delivery } from "../../sim/index.ts";
 import { flightView, messageNoun } from "../cluster/flightView.ts";
 import { reasonFor, voteVerb } from "../decisions/decisions.ts";
 import { nodeList, nodeName, nodeNoun, say, termNoun } from "../narration/richText.ts";
-import { remedy } from "./action.ts";
+import { regainedMajority, remedy } from "./action.ts";
 import {
   type Answer,
   answer,
@@ -33,14 +33,7 @@ import { campaignCause, campaignsOf, standing, startStep } from "./campaign.ts";
 import { arrow, electionStep, type Marks, step } from "./diagram.ts";
 import type { Fault } from "./faults.ts";
 import type { EventOf, Past, RoleChange } from "./past.ts";
-import {
-  findSilence,
-  reachesMajority,
-  responses,
-  silenceMarks,
-  skewedClock,
-  stalledWrite,
-} from "./silence.ts";
+import { findSilence, responses, silenceMarks, skewedClock, stalledWrite } from "./silence.ts";
 
 /** Explains why a node won an election. */
 export function explainElection(now: Past, elected: RoleChange): Answer {
@@ -73,13 +66,10 @@ export function explainElection(now: Past, elected: RoleChange): Answer {
     outranked.length > 0 &&
     tell`It lacked entries that ${nodeList(outranked)} had, but a log that ends in a later term is more up-to-date`;
   const stale = isCurrent && unawareness(now, elected);
-  const done = remedy(
-    past,
-    [node, ...voters],
-    past.leadership()?.end?.id ?? campaignsOf(past, start)[0]?.id ?? Infinity,
-  );
-  const isEnabled = done !== null && !reachesMajority(past.before(done.taken), node);
-  const enabled = isEnabled && tell`${n} could not reach a majority until ${done}`;
+  const sinceId = past.leadership()?.end?.id ?? campaignsOf(past, start)[0]?.id ?? Infinity;
+  const regained = regainedMajority(past, node, sinceId);
+  const enabled = regained && tell`${n} could not reach a majority until ${regained}`;
+  const done = regained ?? remedy(past, [node, ...voters], sinceId);
   const marks = [cause, voteMarks(past, ballot, "counted"), won, done];
   return answer(
     "leader",

@@ -1,21 +1,33 @@
+import type { MetadataCommand } from "../../metadata/command.ts";
 import { actionDescription } from "../../sim/actions/actions.ts";
 import type { CausedEvent } from "../../sim/index.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
 import type { EventView } from "../model/event.ts";
 import { isIntervention } from "../narration/events/eventSubject.ts";
 import { nodeName, plainText, seconds } from "../narration/richText.ts";
-import { actionIn, deed } from "./action.ts";
-import { type Answer, answer, opening, quoted, type Reasons, tell } from "./answer.ts";
+import { actionIn, deed, lastCommand, remedy } from "./action.ts";
+import {
+  type Answer,
+  answer,
+  type Finding,
+  opening,
+  shown,
+  quoted,
+  type Reasons,
+  tell,
+} from "./answer.ts";
 import { explainCampaign, explainDefeat } from "./campaign.ts";
 import { explainWaiting } from "./cluster.ts";
 import { explainCommand } from "./metadata/command.ts";
-import { arrow, hasStep, step } from "./diagram.ts";
+import { arrow, hasStep, type Maybe, step } from "./diagram.ts";
 import { crashOrigins, explainDiskEvent, explainViolation } from "./disk.ts";
 import { explainElection, explainStepDown, explainVote } from "./election.ts";
 import { explainCommit, explainEntry } from "./entry.ts";
 import { explainSessionEnd } from "./fence.ts";
+import { isAbout } from "./fetch.ts";
 import { explainLostOffsets } from "./loss.ts";
 import { explainRecovery, explainWipe } from "./metadata/member.ts";
+import { explainMove } from "./metadata/move.ts";
 import { explainMessageLoss } from "./message.ts";
 import { explainMembership, explainNewTerm, explainRole } from "./node.ts";
 import type { EventOf, Past, RoleChange } from "./past.ts";
@@ -85,12 +97,46 @@ const ANSWERS: Answers = {
   produceDecided: explainResponse,
   produceAnswered: explainResponse,
   duplicateFound: explainResponse,
-  requestEnded: (now, { event }) => {
+  requestEnded: (now, { event, turn }) => {
     const request = requestOf(now.world.history.requests, event.request);
     const isOk = request?.outcome.kind === "answered" && request.outcome.errorCode === 0;
+    const command = request?.facts.kind === "admin" ? request.facts.command : null;
+    if (isOk && command?.kind === "reassign") {
+      const isOwn = (one: MetadataCommand): boolean =>
+        one.kind === "reassignPartition" && isAbout(one, command);
+      const start = lastCommand(now.through(turn), isOwn);
+      if (start !== null && start.atUs >= request.sentAtUs) return explainMove(now, command, start);
+    }
     return (
       request && ((isOk ? explainDuplicate(now, request) : null) ?? explainRequest(now, request))
     );
+  },
+  diskSpaceReturned: (now, one, views) =>
+    explainRecorded(
+      now,
+      one,
+      views,
+      remedy(
+        now.before(one),
+        [one.node],
+        now.before(one).lastOn(one.node, "diskFull")?.id ?? Infinity,
+      ),
+    ),
+  snapshotTaken(now, one, views) {
+    const past = now.before(one);
+    const asked = past.last(
+      "actionTaken",
+      ({ event: { action } }) => action.kind === "snapshot" && action.node === one.node,
+    );
+    const isNew = asked !== null && asked.id > (past.lastOn(one.node, "snapshotTaken")?.id ?? 0);
+    return explainRecorded(now, one, views, isNew && deed(past, asked, nodeName(one.node)));
+  },
+  groupAssigned(now, one, views) {
+    const began = now
+      .before(one)
+      .last("groupRebalanceBegan", ({ event }) => event.groupId === one.event.groupId);
+    const cause = began && explainRecorded(now, began, views);
+    return explainRecorded(now, one, views, cause && shown(cause.reasons[0], cause));
   },
   requestSent(now, { event }) {
     const request = requestOf(now.world.history.requests, event.request);
@@ -110,8 +156,6 @@ const ANSWERS: Answers = {
 
   // These events record their own cause.
   bitFlipped: explainRecorded,
-  diskSpaceReturned: explainRecorded,
-  snapshotTaken: explainRecorded,
   snapshotSendFailed: explainRecorded,
   messagePassedCut: explainRecorded,
   clientDropped: explainRecorded,
@@ -123,7 +167,6 @@ const ANSWERS: Answers = {
   transactionChanged: explainRecorded,
   groupRebalanceBegan: explainRecorded,
   groupGenerationFormed: explainRecorded,
-  groupAssigned: explainRecorded,
   groupEmptied: explainRecorded,
   groupEpochBumped: explainRecorded,
   groupConverted: explainRecorded,
@@ -172,14 +215,20 @@ function explainServed(now: Past, one: CausedEvent, views: Views): Answer | null
 }
 
 /** Gives an event's own reason, with the message or the action that led to it. */
-function explainRecorded(now: Past, one: CausedEvent, views: Views): Answer | null {
+function explainRecorded(
+  now: Past,
+  one: CausedEvent,
+  views: Views,
+  cause?: Maybe<Finding>,
+): Answer | null {
   const view = views.find(({ id }) => id === one.id);
   if (view === undefined) return null;
   const lane = "flight" in one.event ? one.event.flight.to.name : nodeName(one.node || 1);
   const taken = actionIn(now, one.turn);
   const marks = [taken && deed(now, taken, lane), arrow(one.turn.message)];
   const last = step(one, view.what, view.why, { lane, tone: view.tone });
-  return answer("event", plainText(view.what), ownReasons(view), marks, last);
+  const own = ownReasons(view);
+  return answer("event", plainText(view.what), cause ? [opening(cause), own[0]] : own, marks, last);
 }
 
 /** The first two clauses of an event's own reason. */

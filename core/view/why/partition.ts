@@ -81,6 +81,8 @@ export function findPartition(past: Past, name: string): Partition | null {
   let isrChanges: Change<"isrChanged">[] = [];
   let leaderChanges: Change<"partitionLeaderChanged">[] = [];
   let target = replicas;
+  /** The replicas that stay if a move gets a new target. */
+  let kept = replicas;
   let isMoving = false;
   let isRaftMode = (current?.group ?? 0) > 0;
   let applied: Applied | null = null;
@@ -100,10 +102,16 @@ export function findPartition(past: Past, name: string): Partition | null {
         [replicas, isrChanges, leaderChanges] = [undefined, [], []];
       if (!("partition" in command) || command.partition !== place.partition) continue;
       if ("replicas" in command) {
-        [target, isMoving] = [command.replicas, command.kind !== "assignPartition"];
-        replicas = [...new Set([...(replicas ?? []), ...target])];
+        target = command.replicas;
+        replicas = [
+          ...new Set([...(("keepsReplicas" in command ? replicas : kept) ?? []), ...target]),
+        ];
+        if (command.kind === "assignPartition") [replicas, kept] = [target, target];
+        isMoving = replicas.length > Math.min(kept?.length ?? 0, target.length);
       }
-      if (command.kind === "completeReassignment") [replicas, isMoving] = [target, false];
+      if (command.kind === "prepareVoters") kept = replicas;
+      if (command.kind === "completeReassignment")
+        [replicas, kept, isMoving] = [target, target, false];
     } else if (applied?.turn === one.turn && applied.node === one.node) {
       if (isKind(one, "isrChanged") && isAbout(one.event, place))
         isrChanges.push({ applied, change: one.event });

@@ -14,6 +14,7 @@ import {
   type RichText,
   say,
 } from "../narration/richText.ts";
+import { remedy } from "./action.ts";
 import {
   type Answer,
   answer,
@@ -39,6 +40,7 @@ import {
 import { atTimeout, type Exchange, findExchange, type Handling, queueHead } from "./exchange.ts";
 import { isAbout } from "./fetch.ts";
 import { findLoss } from "./loss.ts";
+import { findPartition } from "./partition.ts";
 import type { EventOf, Past } from "./past.ts";
 import { ProducedRecord } from "./record.ts";
 
@@ -189,10 +191,29 @@ export function explainResponse(
   if (request.outcome.kind === "sent") return explainRequest(past, request);
   const cause = record.responded(past, error) ?? [errorCause(past, error ?? "")];
   const loss = error === null ? record.explainLoss() : null;
+  const done = error === null && awaitedRemedy(past, request);
   return (
     loss ??
-    answer(error === null ? "acknowledged" : "rejected", title(record.name), cause, record.marks)
+    answer(
+      error === null ? "acknowledged" : "rejected",
+      title(record.name),
+      cause,
+      record.marks,
+      done,
+    )
   );
+}
+
+/** The action that brought back a broker which a record had been waiting for. */
+function awaitedRemedy(past: Past, { id, node, operation, facts }: RequestRecord): Finding | null {
+  if (facts.kind !== "produce") return null;
+  const first = past.world.history.requests.find(
+    (one) => operation > 0 && one.operation === operation,
+  );
+  const sent = past.last("requestSent", ({ event }) => event.request === (first?.id ?? id));
+  const { group, isrChanges = [] } = findPartition(past, partitionNoun(facts).text) ?? {};
+  const isr = group === 0 && facts.acks === -1 ? (isrChanges.at(-1)?.change.to ?? []) : [];
+  return remedy(past, [node, ...isr], sent?.id ?? Infinity);
 }
 
 /** Limits the search for an event's request, because each candidate costs a pass over the history. */

@@ -93,6 +93,26 @@ test.each<[script: string, result: string, answer: RegExp, actions: string[]]>([
   [WIPE, "a voter again", /rejoin, because you wiped the disk on n1/, ["wipeDisk"]],
   [`${TEAR}; restart n1; run 300ms`, "recovered", /restarted n1.* torn write/, ["tear", "restart"]],
   [TEAR, "is the partition leader", /torn write/, ["tear"]],
+  ["addLearner; run 2s; promote n4; run 2s", "is a voter", /until you promoted n4/, ["promote"]],
+  ["snapshot n1; run 1s", "took a snapshot", /^You triggered a snapshot on n1/, ["snapshot"]],
+  [
+    "pause n3; produce orders 0 key=a value=x; run 500ms; resume n3; run 1s",
+    "acknowledged",
+    /whole ISR/,
+    ["pause", "resume"],
+  ],
+  [
+    "kill n1; kill n3; run 3s; createTopic b; run 1s; restart n1; run 4s",
+    "Topic b was created",
+    /create the topic b/,
+    ["kill", "createTopic", "restart"],
+  ],
+  [
+    `${ADD}; kill n4; ${MOVE}; run 3s; admin reassign orders-0 1,2,3; run 1s`,
+    "is moving",
+    /already in sync/,
+    ["admin"],
+  ],
   ["consume orders 0; run 1s", "read no records", /high watermark of orders-0 was 0/, []],
   [
     "cut n3; run 3s; deleteTopic orders; run 2s; readMetadata n3 local; run 300ms",

@@ -8,7 +8,7 @@ import type { EventView } from "../../model/event.ts";
 import { Step } from "./step.ts";
 
 const calm = scene([node(1), leader, node(3)]);
-const STATE = { what: say`A state.`, why: say`It lasts.` };
+const STATE = { what: say`A state.`, why: say`It lasts.`, subject: "leader" };
 
 function said(of: typeof calm, events: readonly EventView[]): string {
   const step = new Step();

@@ -56,10 +56,16 @@ export function explainWipe(now: Past, wiped: EventOf<"diskWiped">): Answer {
   );
 }
 
-/** Why a node had to join the cluster: it was added, or removed earlier. */
+/** Why a node had to join the cluster: it was added, promoted or removed earlier. */
 export function joinCause(past: Past, node: number): Maybe<Finding> {
   const removal = lastRemoval(past, node);
   if (removal !== null) return tell`It had to rejoin, because ${removal.cause}`;
+  const promoted = past.last(
+    "actionTaken",
+    ({ event: { action } }) => action.kind === "promote" && action.node === node,
+  );
+  if (promoted !== null)
+    return tell`It had stayed a learner until ${deed(past, promoted, nodeName(node))}`;
   const added = actionIn(past, past.first("processStarted", (one) => one.node === node)?.turn);
   return added && tell`It was new to the cluster: ${deed(past, added, nodeName(node))}`;
 }

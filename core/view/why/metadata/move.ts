@@ -36,13 +36,15 @@ function lastMove(past: Past, place: TopicPartition): Move | null {
   const [name, target] = [partitionNoun(place), start.event.command.replicas as readonly number[]];
   const before = findPartition(past.before(start), name.text);
   const asked = requestFor(past, start) ?? tell`an administrator asked to reassign ${name}`;
-  const entry = commandEntry(past, start, say`It started the move.`);
+  const entry = commandEntry(past, start, say`It set the target replicas.`);
+  const added = target.filter((node) => before !== null && !inSync(before).includes(node));
+  const effect = added.length > 0 ? "started its move to" : "assigned it to";
   return {
     start,
     target,
-    added: target.filter((node) => before !== null && !inSync(before).includes(node)),
+    added,
     removed: before?.replicas.filter((node) => !target.includes(node)) ?? [],
-    cause: tell`${opening(asked)}, and ${entry} started its move to ${nodeList(target)}`,
+    cause: tell`${opening(asked)}, and ${entry} ${effect} ${nodeList(target)}`,
   };
 }
 
@@ -55,9 +57,14 @@ export function explainMove(now: Past, place: TopicPartition, start?: Applied): 
   const [latest, partition] = [lastMove(now, place), findPartition(now, name)];
   const move = start ? lastMove(now.through(start.turn), place) : latest;
   if (move === null) return now.keeps("control") ? null : forgotten(`Why is ${name} moving?`);
+  if (move.added.length === 0 && partition?.isMoving !== true)
+    return answer("event", `Why was ${name} reassigned?`, [
+      move.cause,
+      tell`All of those replicas were already in sync`,
+    ]);
   const isUnderWay = partition?.isMoving === true && latest?.start === move.start;
   const rule =
-    partition?.group === 0
+    findPartition(now.through(move.start.turn), name)?.group === 0
       ? tell`The old replicas stay until every new one has copied the log and joined the ISR`
       : tell`New replicas copy the log as learners before the partition's Raft group changes its voters`;
   const title = `Why ${isUnderWay ? `is ${name} moving` : `did ${name} start to move`}?`;
