@@ -227,9 +227,7 @@ describe("the view of a run", () => {
 
   test("still shows a crashed leader's log", () => {
     stage.act({ kind: "kill", node: idOf(first) });
-    expect(said(stage.view)).toBe(
-      `${first} lost power. It was the Raft leader in term 1; the others notice when their election timers expire.`,
-    );
+    expect(said(stage.view)).toBe(`${first} lost power. It was the Raft leader in term 1.`);
     const node = stage.view.nodes[first]!;
     expect(node).toMatchObject({ process: "crashed", timer: null, leader: null, role: "follower" });
     const row = stage.view.logs[first]!;

@@ -99,8 +99,11 @@ export class RaftObserver implements RaftTrace {
 
   #became(to: Role, term: Term, decision: RaftDecision | undefined, stimulus: RaftStimulus): void {
     const from = this.#role;
-    if (term > this.#term)
+    if (term > this.#term) {
       this.#out?.event({ kind: "termRaised", from: this.#term, to: term, decision });
+      // The same node may lead the new term, which is news too.
+      this.#lead = NO_NODE;
+    }
     this.#term = term;
     this.#role = to;
     if (from === "follower" && to === "follower") return;

@@ -112,8 +112,8 @@ function describeLink(action: SetLinkAction): ActionText {
   const fault = "link fault";
   if (isCut) {
     const note = bothWays
-      ? "Both nodes can still reach the others."
-      : "Messages in the other direction still arrive.";
+      ? "The link carries no messages in either direction."
+      : "This cut does not affect the other direction.";
     return {
       did: say`cut ${link}`,
       effect: `${ends} cut`,
@@ -237,7 +237,7 @@ const holdMessage: ActionTable<MessageAction<"holdMessage">> = {
     did: say`held the ${name}`,
     effect: say`${name} held`,
     fault: "held message",
-    note: "It will not arrive until you release it.",
+    note: "A held message waits until it is released.",
   }),
   command: label("Hold"),
 };
@@ -272,7 +272,7 @@ const deliverMessage: ActionTable<MessageAction<"deliverMessage">> = {
   describe: (_, { name }) => ({
     did: say`delivered the ${name}`,
     effect: say`${name} delivered`,
-    note: "It overtakes the messages that are still on their way.",
+    note: "A delivered message overtakes any that are on their way.",
     isMinor: true,
   }),
   command: label("Deliver"),
@@ -295,7 +295,7 @@ const duplicateMessage: ActionTable<MessageAction<"duplicateMessage">> = {
   describe: (_, { name }) => ({
     did: say`duplicated the ${name}`,
     effect: say`${name} duplicated`,
-    note: "It will arrive twice, and the duplicate must have no effect.",
+    note: "A second copy of a message must have no effect.",
     tone: "warn",
   }),
   command: label("Duplicate"),

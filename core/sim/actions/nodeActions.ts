@@ -112,7 +112,7 @@ const pause: ActionTable<NodeAction<"pause">> = {
     effect: say`${name} paused`,
     fault: "pause",
     note: isController
-      ? "It is the Raft leader but sends no heartbeats, and will not notice a new election."
+      ? "It was the Raft leader, and a paused leader sends no heartbeats."
       : "Its process is frozen: incoming messages queue up, and nothing is sent.",
     isMarked: true,
   }),

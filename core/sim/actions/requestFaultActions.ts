@@ -59,7 +59,7 @@ const injectFault: ActionTable<InjectFaultAction> = {
   },
   describe: (spec) => ({
     did: "injected a request fault",
-    note: `It will ${describeFault(spec)}.`,
+    note: `It is set to ${describeFault(spec)}.`,
     tone: "warn",
   }),
 };

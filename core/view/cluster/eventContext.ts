@@ -51,6 +51,9 @@ export interface PartitionContext extends TakenRecords {
   leader: number;
   leaderEpoch: number;
   isr: readonly number[];
+  /** The replicas before any move that is under way, and after it. */
+  origin: readonly number[];
+  target: readonly number[];
   /** The reason for each proposed ISR, keyed by its member list. */
   readonly isrReasons: Map<string, string>;
   /** The latest proposal of each replica as the leader. */
@@ -98,6 +101,8 @@ export class EventContext {
   committedIndex = 0;
   /** The highest index that any node has applied. A command is described only once. */
   appliedIndex = 0;
+  /** The node that applied that entry first. */
+  #firstApplied = { node: 0, atUs: 0 };
   /** The Raft group's members, according to the last change that a leader applied. */
   members: Configuration;
   /** The configuration that each member of a followed group has applied. */
@@ -341,6 +346,7 @@ export class EventContext {
 
   #observeBroker(id: NodeId, event: BrokerEvent, atUs: number): void {
     const node = this.node(id);
+    if (id === this.#firstApplied.node && atUs === this.#firstApplied.atUs) this.#adopt(event);
     switch (event.kind) {
       case "recovered":
         if (this.followed === null) node.term = event.term;
@@ -440,12 +446,22 @@ export class EventContext {
       case "commandApplied":
         if (event.index > this.appliedIndex) {
           this.appliedIndex = event.index;
+          this.#firstApplied = { node: id, atUs };
           if (event.noOpReason === null) this.#apply(event.command, atUs);
         }
         break;
       default:
         break;
     }
+  }
+
+  /** Takes over what a command has changed besides its own fields, as a move or a removal does. */
+  #adopt(event: BrokerEvent): void {
+    if (event.kind !== "isrChanged" && event.kind !== "partitionLeaderChanged") return;
+    const partition = this.partitionOf(event);
+    if (partition === undefined) return;
+    if (event.kind === "isrChanged") partition.isr = event.to;
+    else [partition.leader, partition.leaderEpoch] = [event.to, event.leaderEpoch];
   }
 
   #changeRole(id: NodeId, event: Extract<BrokerEvent, { kind: "roleChanged" }>): void {
@@ -481,6 +497,8 @@ export class EventContext {
         leader: command.replicas[0] ?? 0,
         leaderEpoch: 0,
         isr: command.replicas,
+        origin: command.replicas,
+        target: command.replicas,
         isrReasons: new Map(),
         began: { to: command.replicas[0] ?? 0, leaderEpoch: 0, logEndOffset: 0 },
         taken: [],
@@ -540,6 +558,12 @@ function changePartition(partition: PartitionContext, command: MetadataCommand):
     case "updateIsr":
       partition.isr = command.isr;
       partition.isrReasons.clear();
+      return;
+    case "reassignPartition":
+      partition.target = command.replicas;
+      return;
+    case "completeReassignment":
+      partition.origin = partition.target;
       return;
     default:
   }

@@ -26,6 +26,8 @@ export interface SentRecordView {
   readonly sequence: number | null;
   /** The broker recognized a retry, and did not append the record again. */
   readonly isDeduplicated: boolean;
+  /** Set while a record that was acknowledged before is being resent. */
+  readonly wasAcknowledged?: true;
   /** The client considers the record written, but the current partition leader does not have it. */
   readonly isLost: boolean;
 }

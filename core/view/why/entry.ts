@@ -485,7 +485,8 @@ export function missingAcks(past: Past, replication: Replication, { turn }: Caus
     const fault = stall ?? past.faultOn(leader, "fullDisk", "slowDisk");
     return [blamed(shown(tell`${n} has not finished its own write`, acks), fault)];
   }
-  const tally = shown(tell`So far, ${n} counts copies on ${voters.shareOf(holders)}`, acks);
+  // The history does not show when the leader's own write ends.
+  const tally = shown(tell`Even with its own copy, ${n} has ${voters.shareOf(holders)}`, acks);
   if (stall !== null) return [blamed(tell`${n} cannot make progress`, stall), tally];
   const matchers = { stalls, carries: carries(group, index), confirms: confirms(replication) };
   const awaited = voters

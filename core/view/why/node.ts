@@ -72,6 +72,13 @@ export function explainRole(past: Past, node: number): Answer {
     return answer("leader", `Why is ${name} in charge?`, [
       tell`${n} runs alone, without Raft, so it needs no election`,
     ]);
+  const removal = past.removal(node);
+  if (removal !== null) {
+    const deleted = stated(removal, tell`${n} deleted its replica`, say`It had left the group.`);
+    return answer("follower", `Why does ${name} have no role?`, [
+      tell`${deleted} after it had left the group`,
+    ]);
+  }
   const [role, start] = [past.role(node), past.start(node)];
   if (role === null && !past.keeps("control", start?.atUs))
     return forgotten(`Why is ${name} in this role?`);
@@ -109,8 +116,8 @@ function followerStart(past: Past, node: number): Finding {
 
 /** The event with which a follower learned the leader of its current term; null if it knows of none. */
 export function followingOf(past: Past, node: number): EventOf<"leaderLearned"> | null {
-  const learned = past.lastOn(node, "leaderLearned");
-  const sinceId = (past.role(node) ?? past.start(node))?.id ?? 0;
+  const learned = past.lastInMemory(node, "leaderLearned");
+  const sinceId = past.role(node)?.id ?? 0;
   return learned !== null && learned.id > sinceId && learned.event.term === past.term(node)
     ? learned
     : null;
@@ -118,14 +125,16 @@ export function followingOf(past: Past, node: number): EventOf<"leaderLearned"> 
 
 function following(past: Past, node: number): Finding {
   const [n, term, learned] = [nodeNoun(node), termNoun(past.term(node)), followingOf(past, node)];
-  const timer = past.isManual ? "timers are stopped" : "its election timer is still running";
+  const timer = past.isManual ? ", and timers are stopped" : "";
+  if (past.group > 0 && past.lastInMemory(node, "groupOpened") === null)
+    return tell`${n} has not started Raft yet`;
   if (!past.voters(node).all.includes(node))
     return tell`${n} is not a voter, so it never campaigns`;
-  if (learned === null) return tell`${n} knows of no leader in ${term}, and ${timer}`;
+  if (learned === null) return tell`${n} knows of no leader in ${term}${timer}`;
   const [leader, elected] = [nodeNoun(learned.event.leader), past.winner(learned.event.term)];
   return shown(
     elected !== null && past.endOf(elected) !== null
-      ? tell`${n} does not know that ${leader} no longer leads, and ${timer}`
+      ? tell`${n} does not know that ${leader} no longer leads${timer}`
       : tell`${n} has heard from ${leader}, the leader of ${term}`,
     electionStep(elected, say`A term has at most one leader.`),
     step(learned, say`${n} heard from ${leader}.`, say`It follows the leader of ${term}.`),

@@ -4,6 +4,7 @@ import type { NodeId } from "../../base/ids.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Message } from "../../raft/message.ts";
 import type { RaftDecision } from "../../raft/trace.ts";
+import { partitionKey } from "../../metadata/index.ts";
 import type {
   Action,
   CausedEvent,
@@ -331,10 +332,25 @@ export class Past {
     return this.group > 0 && action?.kind === "setManual" && action.on;
   }
 
-  /** The node's last role change since it started. */
+  /** The last event of a kind since the node lost its role, by starting or by getting a new replica. */
+  lastInMemory<Kind extends EventKind>(node: number, kind: Kind): EventOf<Kind> | null {
+    const start = this.events("processStarted", "groupOpened").findLast((one) => one.node === node);
+    return this.lastOn(node, kind, (one) => one.id >= (start?.id ?? 0));
+  }
+
+  /** The event with which a node deleted its replica of the group, unless it has another by now. */
+  removal(node: number): EventOf<"replicaRemoved"> | null {
+    const openedId = this.lastOn(node, "groupOpened")?.id ?? Infinity;
+    const isOwn = ({ topic, partition }: EventOf<"replicaRemoved">["event"]): boolean =>
+      this.world.processes.some(
+        ({ broker }) =>
+          broker?.metadata.partitions.get(partitionKey(topic, partition))?.group === this.group,
+      );
+    return this.lastOn(node, "replicaRemoved", ({ id, event }) => id > openedId && isOwn(event));
+  }
+
   role(node: number): RoleChange | null {
-    const startedId = this.last("processStarted", (one) => one.node === node)?.id ?? 0;
-    return this.lastOn(node, "roleChanged", (one) => one.id > startedId);
+    return this.lastInMemory(node, "roleChanged");
   }
 }
 

@@ -137,7 +137,7 @@ export class ProducedRecord implements Handling {
       successor.change.to !== this.#node &&
       this.#epoch(past, this.#node) < successor.change.leaderEpoch
     ) {
-      const stale = tell`${n} does not know yet that it has been replaced, so it waits for fetches that will not come`;
+      const stale = tell`${n} does not know yet that it has been replaced, so it waits for fetches`;
       return [stale, leaderChange(past, partition, successor)[0]];
     }
     if (isr.length < partition.minIsr) return shrunkIsr(past, partition);

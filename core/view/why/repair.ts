@@ -153,9 +153,16 @@ export function explainProgress(
 ): Answer | null {
   if (elected === null || elected.node === node) return null;
   const [n, leader] = [nodeNoun(node), nodeNoun(elected.node)];
+  // The leader forgets the progress of a member that it removes.
+  const absent = past.lastOn(elected.node, "membershipChanged", ({ event }) =>
+    [...event.voters, ...event.learners, ...(event.votersOutgoing ?? [])].every(
+      (one) => one !== node,
+    ),
+  );
+  const sinceId = Math.max(elected.turn.id, absent?.turn.id ?? 0);
   const own = past
     .handled(node, elected.node, isRaft(past.group, "MsgAppResp"))
-    .filter(({ handledIn }) => handledIn.id > elected.turn.id);
+    .filter(({ handledIn }) => handledIn.id > sinceId);
   const [ack, rejection] = [
     own.findLast((one) => decisionOn(one, "ackCounted")),
     own.findLast((one) => decisionOn(one, "nextIndexLowered")),
@@ -194,7 +201,7 @@ export function explainProgress(
   }
   const cause =
     ack === undefined
-      ? tell`${leader} has received no confirmation from ${n} since it was elected`
+      ? tell`${leader} has received no confirmation from ${n} since ${sinceId === elected.turn.id ? "it was elected" : say`${n} joined`}`
       : tell`The last confirmation that ${leader} has received from ${n} is for ${entryNoun(match)}`;
   const retry =
     rejection &&

@@ -66,6 +66,10 @@ function sentRecordView(
     tookUs: isAcknowledged && endedAtUs !== null ? endedAtUs - startedAtUs : null,
     sequence: last?.facts.kind === "produce" ? (last.facts.sequence ?? null) : null,
     isDeduplicated: duplicates.includes(`${partition} ${offset}`),
+    ...(state === "waiting" &&
+      requests.some((one) => one.outcome.kind === "answered" && errorOf(one) === null) && {
+        wasAcknowledged: true,
+      }),
     isLost: losses.some(
       (loss) => loss.partition === partition && loss.value === value && loss.atUs === endedAtUs,
     ),

@@ -24,7 +24,7 @@ describe("narration of node faults", () => {
     );
     expect(textOf({ kind: "pause", node: 2 })).toBe(
       "2 warn: You paused n2. " +
-        "It is the Raft leader but sends no heartbeats, and will not notice a new election.",
+        "It was the Raft leader, and a paused leader sends no heartbeats.",
     );
     expect(textOf({ kind: "resume", node: 2 })).toBe(
       "2 plain: You resumed n2. " +
@@ -61,10 +61,10 @@ describe("narration of link faults", () => {
 
   test("describes one-way and two-way link failures", () => {
     expect(set({ isCut: true })).toBe(
-      "2 bad: You cut the link from n1 to n3. Messages in the other direction still arrive.",
+      "2 bad: You cut the link from n1 to n3. This cut does not affect the other direction.",
     );
     expect(set({ isCut: true, bothWays: true })).toBe(
-      "2 bad: You cut the link between n1 and n3. Both nodes can still reach the others.",
+      "2 bad: You cut the link between n1 and n3. The link carries no messages in either direction.",
     );
   });
 
@@ -119,7 +119,7 @@ describe("message faults", () => {
     );
     expect(touch("holdMessage")).toBe(
       "2 warn: You held the ack of entry 20 from n1 to n2. " +
-        "It will not arrive until you release it.",
+        "A held message waits until it is released.",
     );
     expect(touch("releaseMessage")).toBe(
       "2 plain: You released the ack of entry 20 from n1 to n2. Later messages may overtake it.",

@@ -81,7 +81,7 @@ describe("narration of disk events", () => {
   test("describes flipped bits, torn writes and failed or lying fsyncs", () => {
     expect(textOf({ kind: "bitFlipped", file: segmentFileName(1), byte: 99, bit: 3 })).toBe(
       "2 bad: A bit flipped on n2's disk. Byte 99 of wal-1.log changed. " +
-        "n2 will not notice until it restarts.",
+        "A node checks its log only when it starts.",
     );
     expect(textOf({ kind: "writeTorn", file: "wal-1.log", keptBytes: 1, lostBytes: 52 })).toBe(
       "2 bad: n2's last write is torn. Only 1 byte reached the disk; the other 52 did not.",

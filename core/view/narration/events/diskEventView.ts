@@ -31,7 +31,7 @@ export function diskEventView(
         2,
         "bad",
         say`A bit flipped on ${n}'s disk.`,
-        say`Byte ${event.byte} of ${shortName(event.file)} changed. ${n} will not notice until it restarts.`,
+        say`Byte ${event.byte} of ${shortName(event.file)} changed. A node checks its log only when it starts.`,
       );
     case "writeTorn":
       return draft(
@@ -143,7 +143,7 @@ function logFileEvent(node: NodeId, event: Event, context: EventContext): EventD
         1,
         "warn",
         say`A snapshot from ${n} did not reach ${nodeNoun(event.to)}.`,
-        say`It will be resent once ${nodeNoun(event.to)} responds.`,
+        say`A leader resends a snapshot once its follower responds.`,
       );
     case "snapshotInstalled":
       return draft(

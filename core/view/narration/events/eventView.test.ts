@@ -224,8 +224,7 @@ describe("narration of the log", () => {
 describe("narration of power and network events", () => {
   test("describes a leader's power loss", () => {
     expect(EventDescriber.running().describe(2, powerLost)).toBe(
-      "2 bad: n2 lost power. It was the Raft leader in term 3; " +
-        "the others notice when their election timers expire.",
+      "2 bad: n2 lost power. It was the Raft leader in term 3.",
     );
   });
 

@@ -61,6 +61,7 @@ export function commandAppliedView(
         ? null
         : partitionChanged(command, because);
     case "reassignPartition":
+      return reassigned(command, because, context);
     case "completeReassignment":
     case "deleteRecords":
       return partitionChanged(command, because);
@@ -200,20 +201,36 @@ function alterationText(command: Of<"alterTopic">): string {
   return texts.join(", ");
 }
 
+function reassigned(
+  command: Of<"reassignPartition">,
+  because: RichText,
+  context: EventContext,
+): EventDraft {
+  const [partition, target] = [partitionNoun(command), nodeList(command.replicas)];
+  const origin = context.partitionOf(command)?.origin ?? [];
+  const stays =
+    origin.length === command.replicas.length &&
+    command.replicas.every((node) => origin.includes(node));
+  return stays
+    ? draft(
+        2,
+        "plain",
+        say`${partition} stays on ${target}.`,
+        say`${because}: the first of them is the preferred leader.`,
+      )
+    : draft(
+        2,
+        "plain",
+        say`${partition} is moving to ${target}.`,
+        say`${because}: the old replicas stay until all new ones are in sync.`,
+      );
+}
+
 function partitionChanged(
-  command: Of<
-    "reassignPartition" | "completeReassignment" | "reportPartitionLeader" | "deleteRecords"
-  >,
+  command: Of<"completeReassignment" | "reportPartitionLeader" | "deleteRecords">,
   because: RichText,
 ): EventDraft {
   switch (command.kind) {
-    case "reassignPartition":
-      return draft(
-        2,
-        "plain",
-        say`${partitionNoun(command)} is moving to ${nodeList(command.replicas)}.`,
-        say`${because}: the old replicas stay until all new ones are in sync.`,
-      );
     case "completeReassignment":
       return draft(
         2,

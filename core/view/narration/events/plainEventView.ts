@@ -68,7 +68,7 @@ export function plainEventView(
 
 function requestEnded({ id, node, outcome }: RequestRecord): EventDraft | "hidden" {
   const [n, record] = [nodeNoun(node), requestNoun(id, "the record")];
-  const unknown = say`The client cannot know whether ${record} will be committed.`;
+  const unknown = say`The client cannot know whether ${record} was committed.`;
   if (outcome.kind === "unanswered")
     return outcome.reason === "refused"
       ? draft(2, "warn", say`The client could not reach ${n}.`, say`That node was down.`)

@@ -79,7 +79,7 @@ function requestSent(request: RequestRecord): EventDraft | null {
 }
 
 const ACKS_MEANING: Readonly<Record<0 | 1 | -1, RichText>> = {
-  0: say`acks=0: it expects no response, so it will not learn whether the record was stored.`,
+  0: say`acks=0: it expects no response, so it cannot know whether the record was stored.`,
   1: say`acks=1: it expects a response once the partition leader has the record.`,
   [-1]: say`acks=all: it expects a response once every in-sync replica has the record.`,
 };

@@ -49,7 +49,8 @@ export function worldEventView(event: WorldEvent, context: EventContext): EventD
         say`${asSentence(what.reason)}`,
       );
     case "groupOpened":
-      if (context.node(event.node).starts <= 1) return null;
+      // A replica in term 0 has nothing on disk, as after its node has joined the group.
+      if (context.node(event.node).starts <= 1 || what.term === 0) return null;
       return draft(
         2,
         "ok",
@@ -87,19 +88,22 @@ function nodeLost(
   const left = context.runningNodes().filter((other) => other !== id);
   const lack = votersOutgoing
     ? JOINT_RULE
-    : `${onlyRunning(left.filter((other) => voters.includes(other)).length, voters.length)}, so nothing can be committed.`;
+    : `${onlyRunning(left, voters)}, so nothing can be committed.`;
   const why = !isMajority(context.members, left)
     ? say`${lack}`
     : node.role === "leader"
-      ? say`It was the Raft leader in ${termNoun(node.term)}; the others notice when their election timers expire.`
+      ? say`It was the Raft leader in ${termNoun(node.term)}.`
       : say`${loss}`;
   return draft(context.isOneOfAll(atUs) ? 1 : 2, "bad", what, why);
 }
 
-const onlyRunning = (left: number, all: number): string =>
-  left === 0
-    ? "No node is running"
-    : `Only ${left} of ${all} nodes ${left === 1 ? "is" : "are"} running`;
+function onlyRunning(running: readonly number[], voters: readonly number[]): string {
+  const left = running.filter((node) => voters.includes(node)).length;
+  const noun = left < running.length ? "voter" : "node";
+  return left === 0
+    ? `No ${noun} is running`
+    : `Only ${left} of ${voters.length} ${noun}s ${left === 1 ? "is" : "are"} running`;
+}
 
 /** Describes the loss of data that the disk had reported as synced. */
 const lieText = ({ lostBytes }: Extract<SimulationEvent, { kind: "powerLost" }>): string =>
