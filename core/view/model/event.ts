@@ -14,7 +14,7 @@ export interface EventView {
   readonly importance: 1 | 2;
   /** Shared by a node's repeated campaigns, so that a list can fold them. */
   readonly series?: string;
-  /** The fact that "Why?" asks about (see `Question.ref`); absent if `why` says all. */
+  /** The fact that "Why?" asks about (see `Question.ref`); absent for a minor event whose `why` says all. */
   readonly subject?: string;
   /** Set for an action and its immediate effect, whose question is what the cluster then waits for. */
   readonly isIntervention?: true;
@@ -24,7 +24,7 @@ export interface EventView {
 export interface SentenceView {
   /** The id of the described event; 0 if the sentence describes the current state. */
   readonly eventId: number;
-  /** The fact that the sentence states (see `Question.ref`); absent if `why` says all. */
+  /** The fact that the sentence states (see `Question.ref`); absent only if the followed group does not exist. */
   readonly subject?: string;
   readonly what: RichText;
   readonly why: RichText;

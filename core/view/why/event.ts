@@ -26,7 +26,7 @@ import { explainCommit, explainEntry } from "./entry.ts";
 import { explainSessionEnd } from "./fence.ts";
 import { isAbout } from "./fetch.ts";
 import { explainLostOffsets } from "./loss.ts";
-import { explainRecovery, explainWipe } from "./metadata/member.ts";
+import { explainOutOfService, explainRecovery, explainWipe } from "./metadata/member.ts";
 import { explainMove } from "./metadata/move.ts";
 import { explainMessageLoss } from "./message.ts";
 import { explainMembership, explainNewTerm, explainRole } from "./node.ts";
@@ -87,7 +87,7 @@ const ANSWERS: Answers = {
   syncFailed: explainDiskEvent,
   writeTorn: explainDiskEvent,
   damageFound: explainDiskEvent,
-  outOfService: explainDiskEvent,
+  outOfService: explainOutOfService,
   diskWiped: explainWipe,
   stopped: (now, { node, turn }) => explainRole(now.through(turn), node),
   brokerSessionEnded: explainSessionEnd,

@@ -27,10 +27,9 @@ import {
 import { candidatesOf, isCampaign } from "./ballot.ts";
 import { campaignCause, campaignsOf, explainCampaign, standing } from "./campaign.ts";
 import { arrow, electionStep, type Marks, step } from "./diagram.ts";
-import { explainDiskEvent } from "./disk.ts";
 import { explainElection, explainStepDown, newTerm, unawareness } from "./election.ts";
 import { commitCause, commitOf, commitStep, isCommitted } from "./entry.ts";
-import { explainRemoval, joinCause } from "./metadata/member.ts";
+import { explainOutOfService, explainRemoval, joinCause } from "./metadata/member.ts";
 import { type EventOf, isKind, type Past } from "./past.ts";
 
 /** Explains the most notable part of a node's state: a recent step down, or else its role. */
@@ -53,7 +52,7 @@ export function explainRole(past: Past, node: number): Answer {
   const fault = past.faultOn(node, "down", "paused");
   if (fault !== null) {
     if (isKind(fault.event, "outOfService"))
-      return { ...explainDiskEvent(past, fault.event), fact: "down" };
+      return { ...explainOutOfService(past, fault.event), fact: "down" };
     const state = fault.kind === "down" ? "down" : "paused";
     const effect =
       state === "down"

@@ -138,7 +138,12 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
       last,
     );
   }
-  const reasons = cause ?? [tell`${n} responded without an error`];
+  const isIdle =
+    facts.kind === "admin" && (past.before(ended).last("commandApplied")?.atUs ?? 0) < sentAtUs;
+  const reasons = cause ?? [
+    tell`${n} responded without an error`,
+    isIdle && tell`The metadata did not change in the meantime`,
+  ];
   return (
     record?.explainAcknowledged(ended, reasons, [marks, injected]) ??
     answer("acknowledged", `Why did ${name} succeed?`, reasons, marks, injected, last)

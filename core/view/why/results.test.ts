@@ -109,9 +109,15 @@ test.each<[script: string, result: string, answer: RegExp, actions: string[]]>([
   ],
   [
     `${ADD}; kill n4; ${MOVE}; run 3s; admin reassign orders-0 1,2,3; run 1s`,
-    "is moving",
-    /already in sync/,
+    "stays on",
+    /nothing had to move/,
     ["admin"],
+  ],
+  [
+    "kill n3; removeNode n3; run 3s; restart n3; run 2s",
+    "n3 is out of service",
+    /remove n3\. A removed node/,
+    ["kill", "removeNode", "restart"],
   ],
   ["consume orders 0; run 1s", "read no records", /high watermark of orders-0 was 0/, []],
   [

@@ -1,8 +1,17 @@
 import { count, nodeName, nodeNoun, say } from "../../narration/richText.ts";
 import { actionIn, commandEntry, deed, lastCommand, remedy, requestFor } from "../action.ts";
-import { type Answer, answer, faultClause, type Finding, opening, shown, tell } from "../answer.ts";
+import {
+  type Answer,
+  answer,
+  faultClause,
+  type Finding,
+  opening,
+  sentenceOf,
+  shown,
+  tell,
+} from "../answer.ts";
 import { type Maybe, step } from "../diagram.ts";
-import { dataLoss } from "../disk.ts";
+import { dataLoss, explainDiskEvent } from "../disk.ts";
 import type { EventOf, Past } from "../past.ts";
 
 type Applied = EventOf<"commandApplied">;
@@ -41,6 +50,20 @@ export function explainRemoval(now: Past, node: number, title: string, last: Fin
     ? say`, and ${nodeNoun(node)} reported the loss of its data`
     : "";
   return answer("event", title, [tell`${opening(removal.cause)}${report}`, last]);
+}
+
+/** Explains why a node is out of service: it has been removed, or else its disk has lost data. */
+export function explainOutOfService(now: Past, out: EventOf<"outOfService">): Answer {
+  const [{ node }, n, past] = [out, nodeNoun(out.node), now.before(out)];
+  const last = lastCommand(
+    past,
+    (one) => (one.kind === "removeNode" || one.kind === "admitNode") && one.node === node,
+  )?.event.command;
+  if (last?.kind !== "removeNode" || last.isReplacing === true) return explainDiskEvent(now, out);
+  const rule = tell`A removed node can rejoin only with an empty disk`;
+  const refused = step(out, say`${n} went out of service.`, sentenceOf(rule), { tone: "bad" });
+  const title = `Why did ${n.text} go out of service?`;
+  return explainRemoval(past, node, title, shown(rule, remedy(past, [node], 0), refused));
 }
 
 /** Explains why a node emptied its own disk. */

@@ -22,6 +22,7 @@ type Applied = EventOf<"commandApplied">;
 /** A reassignment, as of its start. */
 interface Move {
   readonly start: Applied;
+  readonly after: Partition | null;
   readonly target: readonly number[];
   /** The target replicas that were not in sync. */
   readonly added: readonly number[];
@@ -38,9 +39,11 @@ function lastMove(past: Past, place: TopicPartition): Move | null {
   const asked = requestFor(past, start) ?? tell`an administrator asked to reassign ${name}`;
   const entry = commandEntry(past, start, say`It set the target replicas.`);
   const added = target.filter((node) => before !== null && !inSync(before).includes(node));
-  const effect = added.length > 0 ? "started its move to" : "assigned it to";
+  const after = findPartition(past.through(start.turn), name.text);
+  const effect = after?.isMoving ? "started its move to" : "assigned it to";
   return {
     start,
+    after,
     target,
     added,
     removed: before?.replicas.filter((node) => !target.includes(node)) ?? [],
@@ -57,14 +60,14 @@ export function explainMove(now: Past, place: TopicPartition, start?: Applied): 
   const [latest, partition] = [lastMove(now, place), findPartition(now, name)];
   const move = start ? lastMove(now.through(start.turn), place) : latest;
   if (move === null) return now.keeps("control") ? null : forgotten(`Why is ${name} moving?`);
-  if (move.added.length === 0 && partition?.isMoving !== true)
+  if (move.after?.isMoving !== true)
     return answer("event", `Why was ${name} reassigned?`, [
       move.cause,
-      tell`All of those replicas were already in sync`,
+      tell`Those nodes already had its replicas, so nothing had to move`,
     ]);
   const isUnderWay = partition?.isMoving === true && latest?.start === move.start;
   const rule =
-    findPartition(now.through(move.start.turn), name)?.group === 0
+    move.after.group === 0
       ? tell`The old replicas stay until every new one has copied the log and joined the ISR`
       : tell`New replicas copy the log as learners before the partition's Raft group changes its voters`;
   const title = `Why ${isUnderWay ? `is ${name} moving` : `did ${name} start to move`}?`;
