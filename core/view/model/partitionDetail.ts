@@ -36,6 +36,8 @@ export interface SentRecordView {
 export interface PartitionDetailView {
   /** The latest committed change of the partition's leader or ISR. */
   readonly decision: DecisionView | null;
+  /** The index of the entry that holds `decision`. */
+  readonly decisionIndex?: number;
   /** The leader before the current one. */
   readonly formerLeader: string | null;
   /** The high watermark before the latest unclean election; null if there was none. */

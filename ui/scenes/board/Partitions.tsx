@@ -72,7 +72,7 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
     <section className="board-partitions" aria-label="Partitions">
       <div className="board-title">
         <h2>
-          <b>Kafka</b> records
+          <b>Kafka</b> <span>records</span>
         </h2>
         {isCompact ? <RecentChange /> : null}
         {isCompact ? <Legend /> : null}

@@ -137,7 +137,14 @@ function controllerPicture({ world, partition, detail }: Subject): ControllerPic
     const words = phrase("quiet", "a Raft group elects its own leader", "not involved");
     return { node, decision: words, hasElected: false };
   }
-  return { node, decision: decisionWords(decision), hasElected: decision?.kind === "elected" };
+  const { tone, texts } = decisionWords(decision);
+  const index = detail?.decisionIndex;
+  const labeled = index === undefined ? [] : [`entry ${index}: ${texts[0]}`];
+  return {
+    node,
+    decision: phrase(tone, ...labeled, ...texts),
+    hasElected: decision?.kind === "elected",
+  };
 }
 
 function decisionWords(decision: DecisionView | null): Phrase {

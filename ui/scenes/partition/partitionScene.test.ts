@@ -101,6 +101,16 @@ const reading = (keys: string, position: number) => ({
   records: recordsOf(keys).map((record, at) => ({ ...record, atUs: 1 + at })),
 });
 
+test("the controller's decision names its entry where that fits", () => {
+  const decision = { kind: "elected", leader: "n1", isUnclean: false };
+  const world = worldOf([["a", "leader"]], { detail: { decision, decisionIndex: 13 } });
+  expect(pictureOf(world).controller?.decision.texts).toEqual([
+    "entry 13: elected n1 from the ISR",
+    "elected n1 from the ISR",
+    "elected n1",
+  ]);
+});
+
 describe("after an unclean election", () => {
   const before = worldOf(
     [

@@ -14,6 +14,7 @@ import { readViews } from "./readViews.ts";
 /** The facts about a partition that only past events reveal. */
 interface Past {
   decision: DecisionView | null;
+  decisionIndex?: number;
   /** The latest leader and the one before it, skipping periods without a leader; 0 if there is none. */
   leader: number;
   formerLeader: number;
@@ -38,7 +39,7 @@ export class PartitionDetails {
       past?.truncated.set(nodeName(node), event.batches ?? []);
     } else if (event.kind === "commandApplied") {
       const isNew = event.index > context.appliedIndex && event.noOpReason === null;
-      if (isNew) this.#apply(event.command, context);
+      if (isNew) this.#apply(event.command, event.index, context);
     }
   }
 
@@ -52,6 +53,7 @@ export class PartitionDetails {
       const past = this.#pasts.get(partition.name) ?? newPast(0);
       const detail = {
         decision: past.decision,
+        ...(past.decisionIndex !== undefined && { decisionIndex: past.decisionIndex }),
         formerLeader: past.formerLeader === 0 ? null : nodeName(past.formerLeader),
         formerHighWatermark: past.formerHighWatermark,
         staleLeaders: staleLeaders(partition, world.processes),
@@ -73,7 +75,7 @@ export class PartitionDetails {
     );
   }
 
-  #apply(command: MetadataCommand, context: EventContext): void {
+  #apply(command: MetadataCommand, index: number, context: EventContext): void {
     if (!("partition" in command)) return;
     const name = partitionName(command.topic, command.partition);
     if (command.kind === "assignPartition") {
@@ -82,7 +84,10 @@ export class PartitionDetails {
     }
     const past = this.#pasts.get(name);
     const before = context.partitions.get(name);
-    if (past !== undefined && before !== undefined) change(past, command, before);
+    if (past === undefined || before === undefined) return;
+    const { decision } = past;
+    change(past, command, before);
+    if (past.decision !== decision) past.decisionIndex = index;
   }
 }
 

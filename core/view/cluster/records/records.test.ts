@@ -52,6 +52,9 @@ describe("after an unclean election", () => {
     const view = played(`${ELECTED}consume orders 0 node=n1\nrun 100ms`)();
     const { decision, staleLeaders, reads } = view.partitionDetails["orders-0"]!;
     expect(decision).toEqual({ kind: "elected", leader: "n2", isUnclean: true });
+    const { decisionIndex } = view.partitionDetails["orders-0"]!;
+    const entry = view.logs["n2"]!.cells.find(({ index }) => index === decisionIndex);
+    expect(entry?.text).toBe("n2 is the partition leader of orders-0");
     expect(staleLeaders).toEqual(["n1"]);
     expect(reads[0]).toMatchObject({ client: "c1", from: "n1", position: 2 });
   });
