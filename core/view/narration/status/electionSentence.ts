@@ -21,12 +21,14 @@ export function withoutLeader(scene: Scene): Sentences | null {
   const state = leaderless(scene, active);
   if (candidate !== undefined) {
     const votes = Object.values(candidate.votes).filter((vote) => vote === "granted").length;
+    // A candidate counts by its own configuration, which may be an old one.
+    const { length } = configurationOf(scene, candidate).voters;
     const word = candidate.role === "candidate" ? "votes" : "pre-votes";
     return {
       ...state,
       why: isJoint(scene, candidate)
         ? say`${JOINT_RULE}`
-        : say`${nameNoun(candidate.name)} has ${votes} of ${votersOf(scene).length} ${word} and needs ${candidate.votesNeeded}.`,
+        : say`${nameNoun(candidate.name)} has ${votes} of ${length} ${word} and needs ${majorityOf(length)}.`,
     };
   }
   const first = nextTimer(active);

@@ -50,7 +50,7 @@ export function heldMessage({ flights }: Scene): Sentences | null {
       held.length === 1
         ? say`You are holding the ${noun}.`
         : say`${held.length} messages are held, starting with the ${noun}.`,
-    why: say`It has been held since ${seconds(first.heldAtUs)}; ${nodeOrClient(first.to)} will not receive it until it is released.`,
+    why: say`It has been held since ${seconds(first.heldAtUs)}, on its way to ${nodeOrClient(first.to)}.`,
     subject: `action:holdMessage:${first.id}`,
   };
 }
@@ -85,7 +85,7 @@ function cutReason(scene: Scene, { from, to }: LinkView) {
   const [a, b] = [nameNoun(from), nameNoun(to)];
   if (isLinkCut(scene, to, from)) return say`The other direction is down as well.`;
   if (leader === from) {
-    return say`${b} gets no heartbeats from ${a}, so its election timer expires, although it can still reach ${a}.`;
+    return say`${b} gets no heartbeats from ${a}, but the other direction works.`;
   }
   if (leader === to) {
     return say`${a} hears from the Raft leader, but its acks are lost, so it does not count toward a majority.`;

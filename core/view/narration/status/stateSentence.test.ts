@@ -96,20 +96,19 @@ describe("the sentence about leadership", () => {
 
   test("reports a paused leader", () => {
     expect(said(scene([node(1), { ...leader, isPaused: true }, node(3)]))).toBe(
-      "n2 is the Raft leader in term 3 but is paused. " +
-        "It sends no heartbeats, and the other nodes' election timers keep running.",
+      "n2 is the Raft leader in term 3 but is paused. A paused leader sends no heartbeats.",
     );
   });
 
   test("reports an isolated leader", () => {
     expect(said(scene([node(1), { ...leader, isolated: true }, node(3)], cutOff("n2")))).toBe(
       "n2 is the Raft leader in term 3 but is isolated. " +
-        "It cannot reach a majority, so it commits nothing and will step down.",
+        "It cannot reach a majority, so it commits nothing.",
     );
     const links = [link("n2", "n1", { isCut: true }), link("n3", "n2", { isCut: true })];
     expect(said({ ...calm, links })).toBe(
       "n2 is the Raft leader in term 3 but has no quorum. " +
-        "It cannot reach a majority, so it commits nothing and will step down.",
+        "It cannot reach a majority, so it commits nothing.",
     );
   });
 
@@ -120,10 +119,10 @@ describe("the sentence about leadership", () => {
     const what = "n2 is the Raft leader in term 3; n1 still acts as leader in term 2. ";
     expect(beside({})).toBe(`${what}It has not learned of the newer term yet.`);
     expect(beside({ isPaused: true })).toBe(
-      `${what}It is paused; once it resumes, the first response will reveal the newer term.`,
+      `${what}It is paused, and has not learned of the newer term.`,
     );
     expect(beside({}, cutOff("n1"))).toBe(
-      `${what}It cannot reach a majority, so it commits nothing and will step down.`,
+      `${what}It cannot reach a majority, so it commits nothing.`,
     );
   });
 });
@@ -207,18 +206,17 @@ describe("the sentence about waiting", () => {
   test("does not claim that a node that is down will respond", () => {
     const nodes = { ...calm.nodes, n1: { ...calm.nodes["n1"]!, process: "crashed" as const } };
     expect(said({ ...calm, nodes, requests: [{ ...request, to: "n1" }] })).toBe(
-      "The client is trying to reach n1, which is down. " +
-        "Its request fails once the client notices that it has no connection.",
+      "The client is trying to reach n1, which is down. It sent its request at 7.500 s.",
     );
   });
 
-  test("gives the time at which a request to a silent node will time out", () => {
+  test("gives the time at which a request to a silent node times out", () => {
     const n1 = { ...calm.nodes["n1"]!, process: "crashed" as const, hasPower: false };
     const requests = [{ ...request, to: "n1", sentAtUs: 1_000_000 }];
     const nodes = { ...calm.nodes, n1 };
     expect(said({ ...calm, nodes, requests, silenceTimeoutUs: 3_500_000 })).toBe(
       "The client is waiting for n1, which is powered off. " +
-        "Nothing responds, so its request will time out at 4.500 s.",
+        "Nothing responds, and the deadline of its request is 4.500 s.",
     );
   });
 
@@ -288,8 +286,8 @@ describe("the sentence about waiting", () => {
   test("reports a message held by the user", () => {
     const one = ack("n1", { heldAtUs: 7_995_000 });
     expect(said({ ...calm, flights: [one] })).toBe(
-      "You are holding the ack of entry 20 from n1 to n2. It has been held since 7.995 s; " +
-        "n2 will not receive it until it is released.",
+      "You are holding the ack of entry 20 from n1 to n2. It has been held since 7.995 s, " +
+        "on its way to n2.",
     );
     const two = ack("n3", { heldAtUs: 7_996_000, id: 813 });
     expect(said({ ...calm, flights: [one, two] })).toMatch(
@@ -311,7 +309,7 @@ describe("the sentence about problems", () => {
     const logs = { n1: row("n1", 16, { stranded: [17, 18] }) };
     expect(said({ ...calm, logs })).toBe(
       "Entries 17 and 18 on n1 are stranded. " +
-        "n2 won term 3 without them, so n1 will truncate these uncommitted entries.",
+        "n2 won term 3 without them, and a leader's log overrides the others.",
     );
   });
 
@@ -340,7 +338,7 @@ describe("the sentence about problems", () => {
       said({ ...calm, links: [link(from, to, { isCut: true })] });
     expect(cut("n2", "n1")).toBe(
       "The link from n2 to n1 is down. " +
-        "n1 gets no heartbeats from n2, so its election timer expires, although it can still reach n2.",
+        "n1 gets no heartbeats from n2, but the other direction works.",
     );
     expect(cut("n1", "n2")).toBe(
       "The link from n1 to n2 is down. " +

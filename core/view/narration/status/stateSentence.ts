@@ -17,7 +17,6 @@ import { campaignsAlone, withoutLeader } from "./electionSentence.ts";
 import { JOINT_RULE, majorityText } from "../majority.ts";
 import { reachableVoters, faultOf, NODE_FAULTS } from "../../cluster/reach.ts";
 import {
-  atStart,
   count,
   entryNoun,
   joined,
@@ -173,7 +172,7 @@ function leaderPaused(scene: Scene): Sentences | null {
   if (leader === null || !leader.isPaused) return null;
   return {
     what: say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but is paused.`,
-    why: say`It sends no heartbeats, and the other nodes' election timers keep running.`,
+    why: say`A paused leader sends no heartbeats.`,
     subject: `role:${leader.name}`,
   };
 }
@@ -186,13 +185,12 @@ function leaderAlone(scene: Scene): Sentences | null {
     what: leader.isolated
       ? say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but is isolated.`
       : say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but has no quorum.`,
-    why: isJoint(scene) ? say`${JOINT_RULE}` : withoutQuorum(scene),
+    why: isJoint(scene) ? say`${JOINT_RULE}` : WITHOUT_QUORUM,
     subject: `quorum:${leader.name}`,
   };
 }
 
-const withoutQuorum = ({ raft }: Scene): RichText =>
-  say`It cannot reach a majority, so it commits nothing${raft?.checkQuorum === false || raft?.followed?.isManual ? "" : " and will step down"}.`;
+const WITHOUT_QUORUM: RichText = say`It cannot reach a majority, so it commits nothing.`;
 
 const leaderOf = (scene: Scene): NodeView | null => scene.nodes[scene.summary.leader ?? ""] ?? null;
 
@@ -211,8 +209,9 @@ export function recordWaiting({ sent, logs, summary }: Scene): Sentences | null 
     logs[summary.leader ?? ""]?.cells.at(-1)?.subject === record.key
   )
     return null;
+  const name = record.key === "" ? "The record" : `Record ${record.key}`;
   return {
-    what: say`${record.key === "" ? "The record" : `Record ${record.key}`} is not acknowledged yet.`,
+    what: say`${name} is ${record.wasAcknowledged ? "being resent" : "not acknowledged yet"}.`,
     why:
       record.to === null
         ? say`The client has yet to send it.`
@@ -226,13 +225,13 @@ function waitingFor(scene: Scene, request: RequestView): Wording {
   if (scene.nodes[request.to]?.hasPower === false && scene.silenceTimeoutUs !== undefined) {
     return {
       what: say`The client is waiting for ${nameNoun(request.to)}, which is powered off.`,
-      why: say`Nothing responds, so ${subject} will time out at ${seconds(request.sentAtUs + scene.silenceTimeoutUs)}.`,
+      why: say`Nothing responds, and the deadline of ${subject} is ${seconds(request.sentAtUs + scene.silenceTimeoutUs)}.`,
     };
   }
   if ((scene.nodes[request.to]?.process ?? "running") !== "running") {
     return {
       what: say`The client is trying to reach ${nameNoun(request.to)}, which is down.`,
-      why: say`${atStart(subject)} fails once the client notices that it has no connection.`,
+      why: say`It sent ${subject} at ${seconds(request.sentAtUs)}.`,
     };
   }
   const what = say`The client is waiting for a response from ${nameNoun(request.to)}.`;
@@ -315,9 +314,9 @@ function staleLeader(scene: Scene): Sentences | null {
     what: say`${leads} is the Raft leader in ${termOf(leader)}; ${it} still acts as leader in ${termOf(stale)}.`,
     why:
       lack === "paused"
-        ? say`It is paused; once it resumes, the first response will reveal the newer term.`
+        ? say`It is paused, and has not learned of the newer term.`
         : lack === "unreachable"
-          ? withoutQuorum(scene)
+          ? WITHOUT_QUORUM
           : say`It has not learned of the newer term yet.`,
     subject: `role:${stale.name}`,
   };
@@ -335,7 +334,7 @@ function stranded(scene: Scene): Sentences | null {
   const isOne = row.stranded.length === 1;
   return {
     what: say`${isOne ? "Entry" : "Entries"} ${entries} on ${nameNoun(row.node)} ${isOne ? "is" : "are"} stranded.`,
-    why: say`${nameNoun(leader)} won ${leaderTerm(scene)} without ${isOne ? "it" : "them"}, so ${nameNoun(row.node)} will truncate ${isOne ? "this uncommitted entry" : "these uncommitted entries"}.`,
+    why: say`${nameNoun(leader)} won ${leaderTerm(scene)} without ${isOne ? "it" : "them"}, and a leader's log overrides the others.`,
     subject: entryRef(row, row.stranded[0]!),
   };
 }
