@@ -9,7 +9,6 @@ import { DISK_FAULTS } from "../sim/disk/diskFaults.ts";
 import { segmentFileName } from "../wal/index.ts";
 import { DiskViews } from "./disk/diskView.ts";
 import { nodeName, plainText } from "./narration/richText.ts";
-import { contradictions } from "./testing/claims.ts";
 import { clockSkewed, stageHeld } from "./testing/faultActions.contract.ts";
 import { projectedWorld } from "./testing/projectedWorld.contract.ts";
 import type { LinkView } from "./model/network.ts";
@@ -292,14 +291,13 @@ function assertDisks(view: WorldView, world: World): void {
   }
 }
 
-/** Asserts that no other part of the view contradicts the sentence or the suggestion. */
+/** Asserts that the sentences are complete, and that the suggestion is valid. */
 function assertNarration(view: WorldView): void {
   const { sentence, suggestion, events } = view;
   for (const text of [sentence.what, sentence.why]) expect(plainText(text)).toMatch(/\.$/);
   for (const { what, why } of events.slice(-3)) {
     for (const text of [what, why]) expect(plainText(text)).toMatch(/^[^\s].*\.$/);
   }
-  expect(contradictions(view)).toEqual([]);
   const { action } = suggestion;
   if (action.kind === "act") assertValid(action.action, view);
 }
@@ -395,35 +393,3 @@ test("all parts of the view agree under injected faults", () => {
   const property = fc.property(anySeed, plan, assertThroughout);
   fc.assert(property, { numRuns: scaled(10), endOnFailure: true });
 }, 120_000);
-
-test("detects a sentence that contradicts the rest of the view", () => {
-  const { world, view } = projectedWorld(threeBrokers(1));
-  world.runUntil(6_000_000);
-  const calm = view();
-  const { leader, term } = calm.summary;
-  const follower = calm.nodeNames.find((name) => name !== leader)!;
-  const said = (what: string, why = "Nothing to check."): string[] => {
-    const text = (words: string) => [{ text: words, ref: null }];
-    return contradictions({ ...calm, sentence: { eventId: 0, what: text(what), why: text(why) } });
-  };
-  expect(said(`${leader} is the Raft leader in term ${term}.`)).toEqual([]);
-  for (const lie of [
-    `${follower} is the Raft leader in term ${term}.`,
-    `${leader} is the Raft leader in term ${term + 1}.`,
-    `${leader} is the Raft leader in term ${term}; ${follower} is down.`,
-    `${leader} is the Raft leader in term ${term}; ${follower} is unreachable.`,
-    `${leader} is the Raft leader in term ${term}; ${follower} is paused.`,
-    `${leader} is the Raft leader in term ${term}; 2 partitions are under-replicated.`,
-    `Entry ${calm.summary.lastIndex} is not yet committed.`,
-    `There is no Raft leader.`,
-    `No node is running.`,
-    `The link from ${leader} to ${follower} is down.`,
-    `You are holding the heartbeat from ${leader} to ${follower}.`,
-    `${follower}'s clock runs at 200% speed.`,
-  ]) {
-    expect(said(lie), lie).not.toEqual([]);
-  }
-  expect(
-    said("Nothing to check.", `With ${follower} down, ${leader} must be the third.`),
-  ).toHaveLength(1);
-});

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
-import { isBrief, KAFKA_WORDS } from "../../core/view/why/claims.contract.ts";
+import { isBrief, KAFKA_WORDS } from "../../core/view/why/wording.contract.ts";
 import { World } from "@chronik/core/sim";
 import type { ActionBody, WorldEvent } from "@chronik/core/sim";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";

@@ -156,7 +156,6 @@ test("in random runs with faults, answers state the fact and list only its cause
       count(answer.fact);
       for (const problem of judge(answer, oracle)) fail(answer, problem);
     }
-    // Replays are slow, so each run checks one answer with a fault that led to a timeout.
     const timeouts = [...distinct.values()].filter(({ steps }) =>
       steps.some((one, at) => one.kind === "timeout" && at === 1 && steps[0]!.kind === "fault"),
     );
@@ -165,8 +164,6 @@ test("in random runs with faults, answers state the fact and list only its cause
     expect(explain(sample.question, { world, causes }), "a later state changes no answer").toEqual(
       sample,
     );
-    const difference = oracle.madeADifference(sample.steps[0]!, sample.steps);
-    if (difference !== null) count(difference ? "necessary" : "redundant");
   }
   expect(problems).toEqual([]);
   if (!IS_FULL_SCALE) return;
@@ -183,7 +180,5 @@ test("in random runs with faults, answers state the fact and list only its cause
     "unanswered",
     "lost",
   ];
-  expect([...facts, "necessary"].filter((name) => (counts.get(name) ?? 0) < 20)).toEqual([]);
-  // A blamed fault is redundant if another one, such as a cut after a crash, would have had the same effect.
-  expect(counts.get("redundant") ?? 0).toBeLessThan(counts.get("necessary")! / 10);
+  expect(facts.filter((name) => (counts.get(name) ?? 0) < 20)).toEqual([]);
 });

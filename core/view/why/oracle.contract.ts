@@ -1,5 +1,4 @@
-import { World } from "../../sim/index.ts";
-import type { Action, Flight, Run, WorldEvent } from "../../sim/index.ts";
+import type { Action, Flight, Run, World, WorldEvent } from "../../sim/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { ExplainedFact, Explanation, ExplanationStep } from "../model/why.ts";
 import { withRoleLoop } from "../../sim/world/worldEvent.ts";
@@ -132,33 +131,6 @@ export class Oracle {
     });
   }
 
-  /**
-   * Whether the later steps happen differently in a replay without the fault; null if it is not an action. If
-   * two faults are each enough, one counts once the other is removed too (Halpern and Pearl's actual cause).
-   */
-  madeADifference(step: ExplanationStep, steps: readonly ExplanationStep[]): boolean | null {
-    const fault = this.#actionOf(step);
-    if (fault === null) return null;
-    const timeout = steps.find(({ kind }) => kind === "timeout")!;
-    const effect = keyOf(this.#events[timeout.eventId - 1]!);
-    const recurs = (...removed: readonly Action[]): boolean => {
-      let hasRecurred = false;
-      const actions = this.#run.actions.filter((action) => !removed.includes(action));
-      const onEvent = (one: WorldEvent): void => {
-        if (one.atUs === timeout.atUs && keyOf(withRoleLoop(one)) === effect) hasRecurred = true;
-      };
-      const hooks = { onEvent, checkers: false, keepRecent: false };
-      new World({ ...this.#run, actions }, hooks).runUntil(timeout.atUs);
-      return hasRecurred;
-    };
-    const others = this.#run.actions.filter(
-      ({ kind, atUs }) => kind !== "produce" && atUs > 0 && atUs < timeout.atUs,
-    );
-    return (
-      !recurs(fault) || others.some((one) => one !== fault && !recurs(fault, one) && recurs(one))
-    );
-  }
-
   #actionOf({ eventId }: ExplanationStep): Action | null {
     const { event } = this.#events[eventId - 1]!;
     return event.kind === "actionTaken"
@@ -178,8 +150,6 @@ export class Oracle {
     );
   }
 }
-
-const keyOf = ({ event, node, atUs }: WorldEvent): string => `${event.kind} ${node} ${atUs}`;
 
 function undoes(later: Action, fault: Action): boolean {
   if (fault.kind === "cut") return later.kind === "heal";

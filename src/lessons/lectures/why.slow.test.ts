@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { plainText } from "../../../core/base/richText.ts";
-import { isBrief, KAFKA_WORDS } from "../../../core/view/why/claims.contract.ts";
+import { isBrief, KAFKA_WORDS } from "../../../core/view/why/wording.contract.ts";
 import { SessionPage } from "../../session/sessionPage.ts";
 import { SLIDES } from "./slides.ts";
 

@@ -2,7 +2,7 @@ import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import { expect, test } from "vitest";
 import { plainText } from "../../../core/base/richText.ts";
 import { sampled } from "../../../core/base/testScale.contract.ts";
-import { isBrief } from "../../../core/view/why/claims.contract.ts";
+import { isBrief } from "../../../core/view/why/wording.contract.ts";
 import { groupOfScene } from "../../../ui/scenes/scene.ts";
 import { openPage } from "../../session/sessionPage.ts";
 import { CHAPTERS, LESSON_NAMES, loadLesson } from "../lessons.ts";

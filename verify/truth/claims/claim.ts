@@ -1,0 +1,72 @@
+/** A claim is a pattern of words, with a check of what those words literally say. */
+import type { Ground } from "../ground.ts";
+
+/** The slots of a pattern, which is otherwise a regular expression without capturing groups. */
+interface Slots {
+  /** A node. */
+  readonly N: number;
+  /** A list of nodes. */
+  readonly L: number[];
+  /** A number. */
+  readonly D: number;
+  /** A time, as the page writes it. */
+  readonly T: string;
+  /** A word, such as a record's key or a partition's name. */
+  readonly W: string;
+  /** "entry 5" or "record a". */
+  readonly E: string;
+}
+
+const SLOTS: { readonly [Name in keyof Slots]: readonly [RegExp, (text: string) => Slots[Name]] } =
+  {
+    N: [/\bn(\d+)\b/, Number],
+    L: [
+      /(?<!n\d, |n\d and )\b(n\d+(?:(?:, | and )n\d+)*)\b/,
+      (text) => text.match(/\d+/g)!.map(Number),
+    ],
+    D: [/\b(\d+)/, Number],
+    T: [/(\d+\.\d+\ss)/, String],
+    W: [/\b([\w-]+)(?![\w-])/, String],
+    E: [/\b((?:[Ee]ntry|[Rr]ecord) \w+)\b/, String],
+  };
+
+type SlotsOf<Pattern> = Pattern extends `${string}<${infer Name}${infer Rest}`
+  ? Name extends keyof Slots
+    ? [Slots[Name], ...SlotsOf<Rest>]
+    : SlotsOf<Rest>
+  : [];
+
+/** Null if the run cannot show whether the words are true. */
+export type Verdict = boolean | null;
+
+export interface Claim {
+  readonly pattern: string;
+  /** Whether the words describe the present. If not, they report something that has happened. */
+  readonly isState: boolean;
+  readonly expression: RegExp;
+  readonly check: (ground: Ground, words: readonly string[]) => Verdict;
+}
+
+const claim =
+  (isState: boolean) =>
+  <Pattern extends string>(
+    pattern: Pattern,
+    check: (ground: Ground, ...slots: SlotsOf<Pattern>) => Verdict,
+  ): Claim => {
+    const parsers: ((text: string) => unknown)[] = [];
+    const source = pattern.replaceAll(/<(\w)>/g, (_, name: keyof Slots) => {
+      const [slot, parse] = SLOTS[name];
+      parsers.push(parse);
+      return slot.source;
+    });
+    return {
+      pattern,
+      isState,
+      expression: new RegExp(source, "g"),
+      check: (ground, words) =>
+        check(ground, ...(words.map((word, at) => parsers[at]!(word)) as SlotsOf<Pattern>)),
+    };
+  };
+
+export const state: ReturnType<typeof claim> = claim(true);
+export const record: ReturnType<typeof claim> = claim(false);

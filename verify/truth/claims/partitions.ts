@@ -1,0 +1,230 @@
+/** Partitions, their leaders and ISRs, moves, topics, and the clients' requests. */
+import type { MetadataCommand, PartitionMetadata } from "../../../core/metadata/index.ts";
+import type { RequestRecord } from "../../../core/sim/client/history.ts";
+import { ErrorCode } from "../../../core/wire/index.ts";
+import { ANY_NODE, areSame, has, nameOf } from "../ground.ts";
+import type { Ground } from "../ground.ts";
+import { record, state } from "./claim.ts";
+import type { Claim, Verdict } from "./claim.ts";
+
+const applied = (g: Ground, holds: (command: MetadataCommand, index: number) => boolean): boolean =>
+  g.had(
+    ANY_NODE,
+    "commandApplied",
+    (one) => one.noOpReason === null && holds(one.command, one.index),
+  );
+
+const isrChanged = (g: Ground, name: string | null, n: number, isJoining: boolean): boolean =>
+  g.had(
+    ANY_NODE,
+    "isrChanged",
+    (one) =>
+      (name ?? nameOf(one)) === nameOf(one) &&
+      has(one.to, n) === isJoining &&
+      has(one.from, n) !== isJoining,
+  );
+
+const isShort = ({ isr, replicas, group }: PartitionMetadata): boolean =>
+  group === 0 && isr.length < replicas.length;
+
+const minIsrOf = (g: Ground, { topic }: PartitionMetadata): number =>
+  g.metadata!.topics.get(topic)!.config.minInsyncReplicas;
+
+/** Judges by the requests that carried a record, unless the history has dropped them all. */
+function forRecord(g: Ground, key: string, holds: (request: RequestRecord) => boolean): Verdict {
+  const requests = g.requestsWith(key);
+  return requests.length === 0 ? null : requests.some(holds);
+}
+
+const isAcknowledged = ({ outcome }: RequestRecord): boolean =>
+  outcome.kind === "answered" && outcome.errorCode === ErrorCode.NONE;
+
+const isRejected = ({ outcome }: RequestRecord): boolean =>
+  outcome.kind === "answered" && outcome.errorCode !== ErrorCode.NONE;
+
+const waitingAt = ({ world }: Ground, n: number): RequestRecord[] =>
+  world.history.requests.filter(({ node, outcome }) => node === n && outcome.kind === "waiting");
+
+const wasDurable = (g: Ground, n: number, name: string, offset: number): boolean =>
+  g.had(n, "recordsDurable", (one) => nameOf(one) === name && one.toOffset > offset);
+
+const hadSynced = (g: Ground, n: number, { facts, outcome }: RequestRecord): boolean =>
+  facts.kind === "produce" &&
+  wasDurable(g, n, nameOf(facts), outcome.kind === "answered" ? outcome.baseOffset : 0);
+
+export const PARTITION_CLAIMS: readonly Claim[] = [
+  // Leaders.
+  state("^<N> is the partition leader of <W> in epoch <D>", (g, n, name, epoch) =>
+    g.inPartition(name, ({ leader, leaderEpoch }) => leader === n && leaderEpoch === epoch),
+  ),
+  state("^Why is <N> the leader of <W>", (g, n, name) =>
+    g.inPartition(name, ({ leader }) => leader === n),
+  ),
+  record("<N>'s session expire", (g, broker) => g.had(ANY_NODE, "brokerSessionEnded", { broker })),
+  record("<N> was no longer a live broker, and <N> was the first available", (g, from, leader) =>
+    g.had(ANY_NODE, "leaderProposed", { from, leader, unclean: false }),
+  ),
+
+  state("^<W> has a new leader: <N>", (g, name, n) =>
+    g.inPartition(name, ({ leader }) => leader === n),
+  ),
+  record("^<W> has a new leader: <N>", (g, name, n) =>
+    applied(
+      g,
+      (command) => "leader" in command && command.leader === n && nameOf(command) === name,
+    ),
+  ),
+
+  // ISRs.
+  record("<N> join(?:ed)? the ISR of <W>", (g, n, name) => isrChanged(g, name, n, true)),
+  record("<N> (?:left|leave) the ISR of <W>", (g, n, name) => isrChanged(g, name, n, false)),
+  record("^<L> <W> \\w+ ISRs", (g, nodes, verb) =>
+    nodes.every((n) => isrChanged(g, null, n, verb === "joined")),
+  ),
+  state("^Why is <N> in the ISR of <W>", (g, n, name) =>
+    g.inPartition(name, ({ isr }) => has(isr, n)),
+  ),
+  record("<L> left the ISR,", (g, nodes) => nodes.every((n) => isrChanged(g, null, n, false))),
+  state("the ISR of <W>\\. .*The ISR is now \\{<L>\\}", (g, name, nodes) =>
+    g.inPartition(name, ({ isr }) => areSame(isr, nodes)),
+  ),
+  state("<L> (?:is|are) not in the ISR;", (g, nodes) =>
+    g.inMetadata((all) =>
+      nodes.every((n) => all.some((one) => has(one.replicas, n) && !has(one.isr, n))),
+    ),
+  ),
+  state("<D> partitions? (?:is|are) under-replicated", (g, count) =>
+    g.inMetadata((all) => all.filter(isShort).length === count),
+  ),
+  state("All replicas of <D> partitions? are in sync", (g, count) =>
+    g.inMetadata((all) => all.length === count && !all.some(isShort)),
+  ),
+  state("<W> has <D> in-sync replicas? and needs <D>", (g, name, size, needed) =>
+    g.inPartition(name, (one) => one.isr.length === size && minIsrOf(g, one) === needed),
+  ),
+  state("^(?:Why is )?<W> (?:is )?below min ISR", (g, name) =>
+    g.inPartition(name, (one) => one.isr.length < minIsrOf(g, one)),
+  ),
+  record("is proposed in entry <D>", (g, index) =>
+    g.had(
+      ANY_NODE,
+      "entryProposed",
+      (one) => one.index === index && one.command?.kind === "updateIsr",
+    ),
+  ),
+
+  // Moves and topics.
+  state("^<W> is moving to <L>", (g, name, nodes) =>
+    g.inPartition(
+      name,
+      ({ replicas, addingReplicas, removingReplicas }) =>
+        addingReplicas.length + removingReplicas.length > 0 &&
+        nodes.every((n) => has(replicas, n) && !has(removingReplicas, n)),
+    ),
+  ),
+  state("^<W> stays on <L>", (g, name, nodes) =>
+    g.inPartition(name, ({ replicas, removingReplicas }) =>
+      areSame(
+        replicas.filter((n) => !has(removingReplicas, n)),
+        nodes,
+      ),
+    ),
+  ),
+  record("^<W> has moved. Entry <D> is committed", (g, name, index) =>
+    applied(g, (command, at) => at === index && "partition" in command && nameOf(command) === name),
+  ),
+  record(
+    "^Topic <W> was created. Entry <D> is committed: <D> partitions? with <D>",
+    (g, topic, index, count, factor) =>
+      applied(
+        g,
+        (command, at) =>
+          at === index &&
+          command.kind === "createTopic" &&
+          command.topic === topic &&
+          command.partitionCount === count &&
+          command.replicationFactor === factor,
+      ),
+  ),
+  record("^Topic <W> was deleted", (g, topic) =>
+    applied(g, (command) => command.kind === "deleteTopic" && command.topic === topic),
+  ),
+
+  // Records.
+  record("<N> appended record \\w+ at offset <D>", (g, n, baseOffset) =>
+    g.had(n, "recordsAppended", { baseOffset }),
+  ),
+  record("<N> acknowledged offset <D> of <W>", (g, n, offset, name) =>
+    g.had(
+      n,
+      "produceAnswered",
+      (one) =>
+        nameOf(one) === name && one.baseOffset === offset && one.errorCode === ErrorCode.NONE,
+    ),
+  ),
+  record(
+    "offset <D> of <W>. acks=all: the ISR, \\{<L>\\}, has it on disk",
+    (g, offset, name, isr) => isr.every((n) => wasDurable(g, n, name, offset)),
+  ),
+  record(
+    "offset <D> of <W>. acks=1: the partition leader, <N>, has it on disk",
+    (g, offset, name, n) => wasDurable(g, n, name, offset),
+  ),
+  record("The whole ISR \\{<L>\\} had record <W> on disk", (g, isr, key) =>
+    forRecord(g, key, (request) => isr.every((n) => hadSynced(g, n, request))),
+  ),
+  record("and <N> had synced record <W>", (g, n, key) =>
+    forRecord(g, key, (request) => hadSynced(g, n, request)),
+  ),
+  record("<N> accepted a record for <W> without responding", (g, n, name) =>
+    g.had(n, "produceAnswered", (one) => nameOf(one) === name && one.acks === 0),
+  ),
+  record("<N> committed the record and acknowledged it", (g, n) =>
+    g.had(n, "produceAnswered", { errorCode: ErrorCode.NONE }),
+  ),
+  record("^Why did <N> acknowledge record <W>", (g, n, key) =>
+    forRecord(g, key, ({ node }) => node === n || g.isMetadataGroup),
+  ),
+  record("^Why was record <W> acknowledged", (g, key) => forRecord(g, key, isAcknowledged)),
+  record("^Why was record <W> rejected", (g, key) => forRecord(g, key, isRejected)),
+  record("^Why did record <W> get no response", (g, key) =>
+    forRecord(g, key, ({ outcome }) => outcome.kind === "unanswered"),
+  ),
+  record("^Why was record <W> not acknowledged\\? With acks=0", (g, key) =>
+    forRecord(g, key, ({ facts }) => "acks" in facts && facts.acks === 0),
+  ),
+  record("sent record <W> to <N>", (g, key, n) => forRecord(g, key, ({ node }) => node === n)),
+  state("^Why is record <W> still waiting", (g, key) =>
+    forRecord(g, key, ({ outcome }) => outcome.kind === "waiting"),
+  ),
+  state(
+    "^Record <W> is not acknowledged yet",
+    (g, key) => !g.requestsWith(key).some(isAcknowledged),
+  ),
+  record(
+    "^Record <W> is not acknowledged yet. The client sent it to <N>",
+    (g, key, n) => g.requestsWith(key).at(-1)?.node === n,
+  ),
+  record(
+    "[Rr]ecord <W> (?:was )?applied twice",
+    (g, key) => g.indexesOf(`record ${key}`).filter((index) => index <= g.commit).length >= 2,
+  ),
+  state(
+    "^The client is (?:waiting for a response from|trying to reach) <N>",
+    (g, n) => waitingAt(g, n).length > 0,
+  ),
+  state("^<N> waits for <L> before responding", (g, n, nodes) =>
+    waitingAt(g, n).some(({ facts }) => {
+      if (facts.kind !== "produce") return false;
+      const logOf = (node: number) => {
+        const { broker, remains } = g.process(node)!;
+        return [...((broker ?? remains)?.replicas.values() ?? [])].find(
+          (log) => nameOf(log) === nameOf(facts),
+        );
+      };
+      return nodes.every(
+        (one) => (logOf(one)?.durableEndOffset ?? 0) < (logOf(n)?.logEndOffset ?? 0),
+      );
+    }),
+  ),
+];

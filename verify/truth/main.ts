@@ -1,0 +1,38 @@
+/** `npm run truth`: judges the headlines and answers of any range of random runs. */
+import { parseArgs } from "node:util";
+import { parseSeeds } from "../options.ts";
+import { Findings } from "./oracle.ts";
+import { randomVisit } from "./visit.ts";
+
+const USAGE = `Usage: npm run truth -- --seeds A..B [--unchecked]
+Checks the headlines and answers of random runs against the nodes and the network. Exit code 1 if one is false.
+With --unchecked, also lists the sentences that have no checked claim, the most frequent first.`;
+
+const { values } = parseArgs({
+  options: { seeds: { type: "string" }, unchecked: { type: "boolean" }, help: { type: "boolean" } },
+});
+if (values.help) {
+  console.log(USAGE);
+  process.exit(0);
+}
+const { first, last } = parseSeeds(values.seeds ?? "", USAGE);
+const findings = new Findings();
+for (let seed = first; seed <= last; seed++) {
+  const known = findings.flags.length;
+  findings.add(randomVisit(seed));
+  for (const { where, text, problem } of findings.flags.slice(known))
+    console.log(`${where}: ${text}\n    ${problem}`);
+}
+const { tallies, unchecked, sentenceCount } = findings;
+if (values.unchecked)
+  for (const [shape, count] of [...unchecked].sort((a, b) => b[1] - a[1]))
+    console.log(count, shape);
+console.table(tallies);
+const percent = (part: number, all: number): string => `${((100 * part) / all).toFixed(1)}%`;
+const { headline, answer } = tallies;
+const uncheckedCount = [...unchecked.values()].reduce((sum, count) => sum + count, 0);
+console.log(
+  `A claim was checked in ${percent(headline.checked + answer.checked, headline.shown + answer.shown)} of the headlines and answers,` +
+    ` and in ${percent(sentenceCount - uncheckedCount, sentenceCount)} of their sentences.`,
+);
+process.exitCode = findings.flags.length === 0 ? 0 : 1;

@@ -1,0 +1,67 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { beforeAll, expect, test } from "vitest";
+import { claimsIn, Findings } from "./oracle.ts";
+import { lectureVisits, randomVisit, rareVisits } from "./visit.ts";
+
+/** The same at every scale, because the pinned sentences are those of these runs. */
+const SEED_COUNT = 54;
+const PINNED = new URL("unchecked.txt", import.meta.url);
+
+const findings = new Findings();
+
+beforeAll(() => {
+  for (let seed = 1; seed <= SEED_COUNT; seed++) findings.add(randomVisit(seed));
+  for (const played of [...lectureVisits(), ...rareVisits()]) findings.add(played);
+}, 1_200_000);
+
+test("no headline, answer or step is false", () => {
+  expect(findings.flags).toEqual([]);
+});
+
+test("every pattern matches a text", () => {
+  expect([...findings.unusedPatterns]).toEqual([]);
+});
+
+test("three quarters of the headlines and answers have a checked claim", () => {
+  const { headline, answer } = findings.tallies;
+  expect((headline.checked + answer.checked) / (headline.shown + answer.shown)).toBeGreaterThan(
+    0.75,
+  );
+});
+
+test("every sentence without a checked claim is pinned", () => {
+  const shapes = [...findings.unchecked.keys()].sort();
+  if (process.env["REWRITE"] === "1") writeFileSync(PINNED, `${shapes.join("\n")}\n`);
+  const pinned = new Set(readFileSync(PINNED, "utf8").split(/\r?\n/));
+  expect(
+    shapes.filter((shape) => !pinned.has(shape)),
+    "Add a claim for each. Pin a rule or a record with REWRITE=1 npx vitest run verify/truth",
+  ).toEqual([]);
+});
+
+test("flags false sentences about a calm cluster", () => {
+  const [{ visit, texts }] = [...rareVisits()] as [ReturnType<typeof randomVisit>];
+  texts[Symbol.iterator]().next();
+  const verdicts = (text: string): boolean[] =>
+    [...claimsIn({ source: "headline", text }, visit.observed)].map(({ isTrue }) => isTrue);
+  expect(verdicts("n1 is the Raft leader in term 1.")).toEqual([true]);
+  for (const lie of [
+    "n2 is the Raft leader in term 1.",
+    "n1 is the Raft leader in term 2.",
+    "n1 is the Raft leader in term 1; n2 is down.",
+    "n1 is the Raft leader in term 1; n2 is unreachable.",
+    "n1 is the Raft leader in term 1; n2 is paused.",
+    "n1 is the Raft leader in term 1; 2 partitions are under-replicated.",
+    "Entry 5 is not yet committed.",
+    "There is no Raft leader.",
+    "No node is running.",
+    "The link from n1 to n2 is down.",
+    "You are holding the heartbeat from n1 to n2.",
+    "n2's clock runs at 200% speed.",
+    "With n2 down, n1 must be the third.",
+    "n2 left the ISR of orders-0.",
+    "orders-0 is moving to n2.",
+    "A read on n2 returned record a.",
+  ])
+    expect(verdicts(lie), lie).toContain(false);
+});

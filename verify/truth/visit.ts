@@ -1,0 +1,243 @@
+/** Plays runs through the page's own `Replay`, and yields each text at the time when the page shows it. */
+import { formatSeconds } from "../../core/base/format.ts";
+import { plainText } from "../../core/base/richText.ts";
+import type { Action, Flight, Run, WorldEvent } from "../../core/sim/index.ts";
+import { byHand, emptyLogs } from "../../core/sim/paperScripts.ts";
+import { scriptedRun } from "../../core/sim/story/scriptedRun.ts";
+import { splitChance } from "../../core/sim/world/chance.ts";
+import { withRoleLoop } from "../../core/sim/world/worldEvent.ts";
+import type { EventView, Explanation, WorldView } from "../../core/view/index.ts";
+import { buttonsOf, randomRun } from "../../core/view/why/randomRuns.contract.ts";
+import { SLIDES } from "../../src/lessons/lectures/slides.ts";
+import { Replay } from "../../src/session/replay.ts";
+import type { ActionRole } from "../../src/share/script.ts";
+import { Driver, SECOND_US } from "../chaos/driver.ts";
+import type { Observed } from "./ground.ts";
+import {
+  FAULT_MOVES,
+  GROUP,
+  MANUAL_MOVES,
+  OPERATOR_MOVES,
+  PAPER_MOVES,
+  RARE_SITUATIONS,
+} from "./moves.ts";
+
+export interface Shown {
+  /** A "step" is a line of an answer's diagram, or of the headline's timeline. */
+  readonly source: "headline" | "answer" | "step";
+  readonly text: string;
+  /** The time beside a step. */
+  readonly time?: string;
+  /** An answer, and the sentence beside its button. */
+  readonly asked?: { readonly answer: Explanation; readonly sentence: string };
+}
+
+const asStep = ({ atUs, what }: Pick<EventView, "atUs" | "what">): Shown => ({
+  source: "step",
+  text: plainText(what),
+  time: formatSeconds(atUs),
+});
+
+function* partitionButtonsOf({ partitions, raft }: WorldView): ReturnType<typeof buttonsOf> {
+  if (raft.followed !== undefined) return;
+  for (const { name, mode, replicas, leader } of Object.values(partitions)) {
+    yield [`partition:${name}`, name];
+    for (const node of mode === "isr" ? replicas : [])
+      if (node !== leader) yield [`replica:${name}:${node}`, `${node} in ${name}`];
+  }
+}
+
+/** `explain` asks for the view again, and the view is the most expensive part of a look. */
+class StillReplay extends Replay {
+  shown: WorldView | null = null;
+
+  override view(): WorldView {
+    return (this.shown ??= super.view());
+  }
+}
+
+/** A run with its page. */
+export class Visit {
+  readonly name: string;
+  readonly events: WorldEvent[] = [];
+  readonly flights: Set<Flight> = new Set();
+  readonly #replay: StillReplay;
+  readonly #eventsByKind = new Map<string, WorldEvent[]>();
+  readonly #followed: string | null;
+  readonly #questions: ReturnType<typeof splitChance>;
+  #driver!: Driver;
+  #askedUs = 0;
+
+  constructor(name: string, run: Run, followed: string | null, roles: WeakMap<Action, ActionRole>) {
+    this.name = name;
+    this.#followed = followed;
+    this.#questions = splitChance(run.seed, "episodes", 1, 0);
+    this.#replay = new StillReplay(
+      run,
+      null,
+      "explained",
+      (empty, hooks) => {
+        const onEvent = (one: WorldEvent): void => {
+          this.#note(withRoleLoop(one));
+          hooks.onEvent?.(one);
+        };
+        this.#driver = new Driver(
+          { run: empty, modes: [] },
+          { ...hooks, onEvent, checkers: false },
+        );
+        return this.#driver.world;
+      },
+      followed,
+      roles,
+    );
+  }
+
+  get driver(): Driver {
+    return this.#driver;
+  }
+
+  get observed(): Observed {
+    return {
+      world: this.#driver.world,
+      followed: this.#followed,
+      eventsByKind: this.#eventsByKind,
+      messages: this.#replay.causes.messages,
+    };
+  }
+
+  reach(actions: readonly Action[], atUs: number): void {
+    while (this.#replay.runChunk(actions, atUs).kind === "unfinished") this.#noteFlights();
+  }
+
+  wait(spanUs: number): void {
+    const { world } = this.#driver;
+    this.#driver.everySecond(world.nowUs + spanUs, () => this.#noteFlights());
+    this.#noteFlights();
+  }
+
+  /** Lets the writes and messages of an action in Manual mode finish, as the page does. */
+  settle(): void {
+    const { world } = this.#driver;
+    do world.runUntil(world.nextEventAtUs() ?? world.nowUs);
+    while (this.#replay.activity !== "idle");
+  }
+
+  *headline(): Generator<Shown> {
+    this.#replay.shown = null;
+    const { sentence, timeline } = this.#replay.view();
+    yield { source: "headline", text: `${plainText(sentence.what)} ${plainText(sentence.why)}` };
+    yield* (timeline?.lines ?? []).map(asStep);
+  }
+
+  /** The headline with its answer, and the answers to some of the page's other "Why?" buttons. */
+  *page(buttonCount: number): Generator<Shown> {
+    yield* this.headline();
+    const view = this.#replay.view();
+    const buttons = [...buttonsOf(view, this.#askedUs), ...partitionButtonsOf(view)];
+    this.#askedUs = view.nowUs;
+    const pressed = new Map([
+      ...buttons.slice(0, view.sentence.subject === undefined ? 0 : 1),
+      ...Array.from({ length: buttonCount }, () => buttons[this.#questions.below(buttons.length)]!),
+    ]);
+    for (const [ref, sentence] of pressed) {
+      const answer = this.#replay.explain({ ref, atUs: view.nowUs });
+      const text = `${answer.title} ${plainText(answer.answer)}`;
+      yield { source: "answer", text, asked: { answer, sentence } };
+      yield* answer.steps.map(asStep);
+    }
+  }
+
+  #note(one: WorldEvent): void {
+    this.events.push(one);
+    const { kind } = one.event;
+    if (this.#eventsByKind.get(kind)?.push(one) === undefined) this.#eventsByKind.set(kind, [one]);
+  }
+
+  #noteFlights(): void {
+    for (const flight of this.#driver.world.flights()) this.flights.add(flight);
+  }
+}
+
+export interface Played {
+  readonly visit: Visit;
+  readonly texts: Iterable<Shown>;
+  /** Whether the run has only the faults that `judge` knows, so that the causes of its answers can be checked. */
+  readonly hasPlainFaults?: boolean;
+}
+
+const ACTION_COUNT = 30;
+
+/** The seed selects the mode: Kafka, the paper's timers or Manual. */
+export function randomVisit(seed: number): Played {
+  const mode = (["Kafka", "timers", "Manual"] as const)[seed % 3]!;
+  const nodeCount = seed % 2 === 0 ? 3 : 5;
+  const hasPlainFaults = seed % 9 === 0;
+  const { run, endsAtUs } =
+    mode === "Kafka"
+      ? // `randomRun` selects options by remainders, which must not depend on the mode.
+        { run: randomRun(seed / 3), endsAtUs: 3 * SECOND_US }
+      : scriptedRun(mode === "Manual" ? byHand(nodeCount) : emptyLogs(nodeCount));
+  const followed = mode === "Kafka" ? null : GROUP;
+  const visit = new Visit(`seed ${seed} (${mode})`, { ...run, seed }, followed, asSetup(run));
+  const kafkaMoves = hasPlainFaults ? FAULT_MOVES : OPERATOR_MOVES;
+  const moves = { Kafka: kafkaMoves, timers: PAPER_MOVES, Manual: MANUAL_MOVES }[mode];
+  function* texts(): Generator<Shown> {
+    const { driver } = visit;
+    visit.reach(run.actions, endsAtUs);
+    for (let left = ACTION_COUNT; left > 0; left--) {
+      const taken = driver.world.run.actions.length;
+      while (driver.world.run.actions.length === taken) driver.inject(moves);
+      if (mode === "Manual") visit.settle();
+      else {
+        // The first look finds the action's messages and writes under way.
+        visit.wait(driver.chance.between(1, 60_000));
+        yield* visit.headline();
+        visit.wait(driver.chance.below(driver.pick([1, SECOND_US, 4 * SECOND_US])));
+      }
+      yield* visit.page(2);
+    }
+  }
+  return { visit, texts: texts(), hasPlainFaults };
+}
+
+/** The result of each step of the lectures. A step that continues the run before it is part of that visit. */
+export function* lectureVisits(): Generator<Played> {
+  const results = SLIDES.filter(({ at }) => at === "result");
+  for (const first of new Set(results.map(({ run }) => run.actions[0]))) {
+    const slides = results.filter(({ run }) => run.actions[0] === first);
+    const { chapter, name, run, script } = slides.at(-1)!;
+    const roles = new WeakMap(script.map(({ role }, at) => [run.actions[at]!, role]));
+    const visit = new Visit(`${chapter.name}, up to ${name}`, run, GROUP, roles);
+    function* texts(): Generator<Shown> {
+      for (const slide of slides) {
+        visit.reach(run.actions.slice(0, slide.run.actions.length), slide.atUs);
+        yield* visit.page(1);
+      }
+    }
+    yield { visit, texts: texts() };
+  }
+}
+
+const CALM = "cluster\ntimeOut n1\nrun 700ms\ncreateTopic orders\nrun 2s";
+const LOOKS_AFTER_MS = [1, 9, 10, 10, 10, 60, 900, 1_000, 50, 50, 500, 1_000, 3_000];
+
+/** Watches each rare situation for several seconds. */
+export function* rareVisits(): Generator<Played> {
+  for (const [name, cause] of Object.entries(RARE_SITUATIONS)) {
+    const { run, endsAtUs } = scriptedRun(CALM);
+    const visit = new Visit(name, run, null, asSetup(run));
+    function* texts(): Generator<Shown> {
+      visit.reach(run.actions, endsAtUs);
+      yield* visit.page(1);
+      cause(visit.driver);
+      for (const ms of LOOKS_AFTER_MS) {
+        visit.wait(ms * 1_000);
+        yield* visit.page(1);
+      }
+    }
+    yield { visit, texts: texts() };
+  }
+}
+
+const asSetup = ({ actions }: Run): WeakMap<Action, ActionRole> =>
+  new WeakMap(actions.map((one) => [one, "setup"]));
