@@ -1,6 +1,6 @@
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Action, Turn } from "../../sim/index.ts";
-import { entryNoun, nodeName, type RichText } from "../narration/richText.ts";
+import { entryNoun, nodeName, type RichText, say, seconds } from "../narration/richText.ts";
 import {
   actionWords,
   faultStep,
@@ -47,7 +47,7 @@ export function remedy(
     const taken = actionIn(past, past.event(fault.endId)?.turn);
     if (taken === null || !isDecisive(taken)) continue;
     const done = deed(past, taken, nodeName(fault.kind === "cut" ? nodes[0]! : fault.target));
-    return shown(done, faultStep(fault, []));
+    return shown(done, faultStep(fault, say`That lasted until ${seconds(fault.toUs)}.`));
   }
   return null;
 }

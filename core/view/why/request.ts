@@ -70,7 +70,7 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
   if (ended === null) {
     const [state, more] = unanswered(past, exchange, handling);
     const retry = setback(past, request);
-    return answer("waiting", `Why is ${name} still waiting?`, [state, more || retry], marks, retry);
+    return answer("waiting", `Why is ${name} still waiting?`, [state, retry || more], marks, more);
   }
   if (record !== null && outcome.kind === "sent")
     return record.explainUnacknowledged(() => unanswered(past, exchange, handling), marks);
@@ -397,11 +397,9 @@ function setback(past: Past, request: RequestRecord): Maybe<Finding> {
     (one) => one.id < id && one.operation === operation && one.facts.kind === facts.kind,
   );
   if (operation === 0 || first?.outcome.kind !== "unanswered") return null;
-  const ended = past.last("requestEnded", ({ event }) => event.request === first.id);
-  const fault = ended && past.before(ended).faultOn(first.node, "down", "paused");
-  return (
-    fault && blamed(tell`The first attempt got no response from ${nodeNoun(first.node)}`, fault)
-  );
+  const { node, sentAtUs, endedAtUs } = first;
+  const fault = past.faults.onNode(node, ["down", "paused"], sentAtUs, endedAtUs ?? sentAtUs);
+  return fault && blamed(tell`The first attempt got no response from ${nodeNoun(node)}`, fault);
 }
 
 /** The previous attempt of a retried request as one step, with its own question. */

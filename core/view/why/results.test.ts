@@ -8,15 +8,17 @@ import { Projector } from "../project.ts";
 import { explain } from "./explain.ts";
 
 /** With this seed, n2 is the Raft leader, and n1, n2 and n3 lead partitions 0, 1 and 2. */
-const START = "cluster seed=1042; run 2s; createTopic orders partitionCount=3; run 2s";
+const START = "run 2s; createTopic orders partitionCount=3; run 2s";
 
 interface Played {
   readonly view: WorldView;
   readonly ask: (ref: string | undefined) => Explanation;
 }
 
-function play(script: string): Played {
-  const { run, endsAtUs } = scriptedRun(`${START}; ${script}`.replaceAll("; ", "\n"));
+function play(script: string, options = ""): Played {
+  const { run, endsAtUs } = scriptedRun(
+    `cluster seed=1042 ${options}; ${START}; ${script}`.replaceAll("; ", "\n"),
+  );
   const [causes, projector] = [new CauseLog(), new Projector()];
   const world = new World(run, { causes, onEvent: projector.onEvent, checkers: false });
   world.runUntil(endsAtUs);
@@ -168,4 +170,10 @@ test("a move that waits names the fault that holds it up, and one that has ended
   const { title, steps } = play(`${waiting}; restart n4; run 3s; kill n4`).ask("move:orders-0");
   expect(title).toBe("Why did orders-0 start to move?");
   expect(steps.filter(({ kind }) => kind === "fault")).toEqual([]);
+});
+
+test("a retry that is still on its way names the torn write that ended the first attempt", () => {
+  const explanation = play(`${TEAR}; restart n1; run 330ms`, "silentPowerOff=true").ask("record");
+  expect(plainText(explanation.answer)).toMatch(/first attempt .* n1 lost power in a torn write/);
+  expect(actionsOf(explanation)).toEqual(["tear"]);
 });
