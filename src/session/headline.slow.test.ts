@@ -173,7 +173,7 @@ test("ranks a failover above the ISR changes that follow it", () => {
   expect(plainText(events.findLast(({ importance }) => importance === 2)!.what)).toContain(
     "left the ISR",
   );
-  expect(plainText(sentence.what)).toContain("is the partition leader");
+  expect(plainText(sentence.what)).toContain("has a new leader");
 });
 
 test("needs the old voters' majority too in a joint configuration", () => {
