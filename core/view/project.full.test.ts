@@ -102,7 +102,7 @@ describe("the view of a run", () => {
   });
 
   test("is idle once a leader is elected", () => {
-    expect(said(stage.view)).toMatch(/^n\d is the Raft leader in term \d\. Heartbeats/);
+    expect(said(stage.view)).toMatch(/^Topic orders was created\. Entry \d+ is committed/);
     expect(stage.view.suggestion.title).toBe(`Power off ${first}, the controller`);
     expect(stage.view.partitionNames).toEqual(["orders-0", "orders-1", "orders-2"]);
     expect(stage.view.run.bands.at(-1)?.leader).toBe(first);
@@ -252,7 +252,9 @@ describe("the view of a run", () => {
       text: `${first} is down`,
     });
     stage.run(6);
-    expect(said(stage.view)).toContain(`; ${first} is down. The others still form a majority`);
+    expect(said(stage.view)).toMatch(
+      new RegExp(`^orders-\\d has a new leader: n\\d. ${first} was no`),
+    );
     expect(stage.view.suggestion).toMatchObject({ id: "restart" });
   });
 
@@ -354,7 +356,8 @@ describe("object identity", () => {
     expect(after.nodes[other]).toBe(before.nodes[other]);
     expect(after.logs[other]).toBe(before.logs[other]);
     expect(after.readies[other]).toBe(before.readies[other]);
-    expect(after.log).toBe(before.log);
+    expect(after.log.columns).toBe(before.log.columns);
+    expect(after.log.leaders).toBe(before.log.leaders);
     expect(after.requests).toBe(before.requests);
     expect(after.events.slice(0, -1)).toEqual(before.events);
   });
