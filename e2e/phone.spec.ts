@@ -101,6 +101,16 @@ test("Manual mode keeps the headline and Deliver all in view, also beside the la
   await expect(deliverAll).toBeInViewport({ ratio: 1 });
 });
 
+test("the smallest Ready still names what it persists", async ({ cluster }) => {
+  const card = cluster.region("Ready").getByRole("button").first();
+  const asShown = { useInnerText: true };
+  await cluster.open("?scenario=three-brokers&paused=1");
+  await cluster.produce({ partition: "orders-0", key: "a", value: "v" });
+  await expect(card).toHaveText(/^Persist\s+entr(y |ies \d+–)\d+$/, asShown);
+  await cluster.open("?scenario=five-brokers&paused=1");
+  await expect(card).toHaveText(/entr(y |ies \d+–)\d+$/, asShown);
+});
+
 test("the client's line is a sentence that fits", async ({ cluster, page }) => {
   await cluster.open("?scenario=three-brokers&paused=1");
   const line = cluster.region("Requests").getByText(/^n2 created topic/);
