@@ -78,3 +78,13 @@ test("the board names the entries of a failover, and links each to what it chang
     expect(Math.abs(line!.x + line!.width - to!.x)).toBeLessThan(60);
   }
 });
+
+test("a compact board leaves the explanation of a change to the headline", async ({ cluster }) => {
+  await cluster.open("?scenario=five-brokers&paused=1");
+  await cluster.kill("n1");
+  await cluster.runFor(2.5);
+  const partitions = cluster.region("Partitions");
+  await cluster.page.mouse.move(0, 0);
+  await expect(partitions.getByText("out of ISR")).toBeVisible();
+  await expect(partitions.getByRole("button", { name: /^Why\?/ })).toHaveCount(0);
+});

@@ -1,4 +1,3 @@
-import type { WorldView } from "@chronik/core/view";
 import { groups } from "d3-array";
 import { memo } from "react";
 import type { ReactNode } from "react";
@@ -15,7 +14,7 @@ import { useList } from "../../shared/hooks/useList.ts";
 import { topicOf } from "../../shared/partitionName.ts";
 import { EffectTag } from "./Effects.tsx";
 import { partitionSentence } from "./labels.ts";
-import { Choice, RECENT_US, useSelect } from "./marks.tsx";
+import { Choice, useSelect } from "./marks.tsx";
 import { MemberTags } from "./Moves.tsx";
 import { isrTone, PartitionColumn, Records, ReplicaMark, SentTile } from "./PartitionColumn.tsx";
 import { usePartitionShape } from "./usePartitionShape.ts";
@@ -74,7 +73,6 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
         <h2>
           <b>Kafka</b> <span>records</span>
         </h2>
-        {isCompact ? <RecentChange /> : null}
         {isCompact ? <Legend /> : null}
         {canChange && !isEmbedded ? <AddTopic /> : null}
       </div>
@@ -130,31 +128,6 @@ function Legend(): ReactNode {
       <ReplicaMark role="outOfIsr" /> out of ISR
     </span>
   );
-}
-
-/** Slim columns have no room for a button, so the newest change of any of them gets one in the title. */
-function RecentChange(): ReactNode {
-  const partition = usePartitionShape(useView(({ world }) => lastChanged(world)));
-  if (partition?.lastChange === undefined) return null;
-  const { name, lastChange } = partition;
-  return (
-    <span className="board-change" data-ref={`partition:${name}`}>
-      <span className="cut-short">{name} changed</span>
-      <WhyButton
-        subject={`replica:${name}:${lastChange.node}`}
-        fact={partitionSentence(partition)}
-      />
-    </span>
-  );
-}
-
-function lastChanged(world: WorldView | null): string {
-  let [newest, newestUs] = ["", (world?.nowUs ?? 0) - RECENT_US];
-  for (const name of world?.partitionNames ?? []) {
-    const atUs = world?.partitions[name]?.lastChange?.atUs ?? -Infinity;
-    if (atUs > newestUs) [newest, newestUs] = [name, atUs];
-  }
-  return newest;
 }
 
 interface SlimColumnProps {

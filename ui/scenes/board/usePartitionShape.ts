@@ -27,7 +27,6 @@ function sameShape(a: PartitionView, b: PartitionView): boolean {
     a.belowMinIsr === b.belowMinIsr &&
     a.offline === b.offline &&
     a.mode === b.mode &&
-    a.lastChange === b.lastChange &&
     a.partitionEpoch === b.partitionEpoch &&
     a.replicaLogs.every((log, at) => log.alive === b.replicaLogs[at]?.alive) &&
     a.minInsyncReplicas === b.minInsyncReplicas
