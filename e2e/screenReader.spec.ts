@@ -85,3 +85,33 @@ test("the focused time slider keeps its spoken value until a pause or a seek", a
     await expect.poll(async () => Math.abs(await lagMs())).toBeLessThan(2);
   }
 });
+
+test("each result of a failover, a restart and a move is announced once", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?scenario=three-brokers&paused=1&speed=1");
+  const results = page.getByRole("list", { name: "Since the last action" }).locator("li > span");
+  for (const [command, last] of [
+    ["Power off n2", /^n2 left three ISRs/],
+    ["Restart n2", /^n2 joined three ISRs/],
+    ["Add a node", /^n4 is a voter/],
+    ["Move orders-0 to n2, n3, n4", /^orders-0 has moved/],
+  ] as const) {
+    const heard = await listen(page);
+    await page.keyboard.press("Control+k");
+    await page.getByRole("listbox").waitFor();
+    await page.keyboard.insertText(command);
+    await expect(page.getByRole("option").first()).toContainText(command.slice(0, 10));
+    await page.keyboard.press("Enter");
+    await cluster.resumeTime();
+    await expect(results.filter({ hasText: last })).toBeVisible({ timeout: 60_000 });
+    // Long enough for the headline to settle on the main result.
+    const untilSeconds = (await cluster.seconds()) + 3;
+    await expect.poll(() => cluster.seconds(), { timeout: 60_000 }).toBeGreaterThan(untilSeconds);
+    await cluster.pauseTime();
+    for (const result of await results.allTextContents()) {
+      await expect.poll(async () => (await heard()).split(result).length - 1, result).toBe(1);
+    }
+  }
+});
