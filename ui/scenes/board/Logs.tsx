@@ -1,5 +1,5 @@
-import type { LogCellView, LogHeadView, LogRowView, WorldView } from "@chronik/core/view";
-import { memo, useMemo } from "react";
+import type { LogHeadView, LogRowView, WorldView } from "@chronik/core/view";
+import { Fragment, memo, useMemo } from "react";
 import type { CSSProperties, ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useView } from "../../pageContext.ts";
@@ -205,8 +205,6 @@ function Row({ row, columns, wordOf, namesTerms, emptyText }: RowProps): ReactNo
   );
   const first = columns[0]?.from ?? 1;
   const isOutside = lastIndex < first && row.tornIndex !== first;
-  const hasColumn = ({ index }: LogCellView): boolean =>
-    columns.some(({ from, to }) => from === index && to === index);
   // The node's mark already shows that it is down.
   const isNoted = row.noteTone !== "plain" && (row.appliedKnown || row.tornIndex !== null);
   const note = truncation === null ? (isNoted ? row.note : null) : `truncated from ${truncation}`;
@@ -218,16 +216,7 @@ function Row({ row, columns, wordOf, namesTerms, emptyText }: RowProps): ReactNo
       onClick={() => select({ kind: "log", node })}
       onKeyDown={(event) => keyOf(event) === "Enter" && select({ kind: "log", node })}
     >
-      {row.cells
-        .filter((cell) => !hasColumn(cell))
-        .map((cell) => (
-          <span
-            key={cell.index}
-            className="hidden-text"
-            role="img"
-            aria-label={entrySentence(node, cell)}
-          />
-        ))}
+      <HiddenEntries row={row} from={1} to={first - 1} />
       {isOutside ? (
         <span className="board-aside">
           {lastIndex === 0 ? emptyText : `ends at ${countText(lastIndex)}`}
@@ -235,7 +224,10 @@ function Row({ row, columns, wordOf, namesTerms, emptyText }: RowProps): ReactNo
       ) : (
         <div className="board-entries">
           {columns.map((column) => (
-            <Entries key={column.to} row={row} column={column} wordOf={wordOf} />
+            <Fragment key={column.to}>
+              <HiddenEntries row={row} from={column.from} to={Math.min(column.to, lastIndex) - 1} />
+              <Entries row={row} column={column} wordOf={wordOf} />
+            </Fragment>
           ))}
           {hasSnapshot ? <Snapshot node={node} columns={columns} /> : null}
         </div>
@@ -256,13 +248,27 @@ function Row({ row, columns, wordOf, namesTerms, emptyText }: RowProps): ReactNo
   );
 }
 
+/** The entries that have no cell of their own, for screen readers. */
+function HiddenEntries({ row, from, to }: Pick<RowProps, "row"> & LogColumn): ReactNode {
+  return row.cells
+    .filter(({ index }) => from <= index && index <= to)
+    .map((cell) => (
+      <span
+        key={cell.index}
+        className="hidden-text"
+        role="img"
+        aria-label={entrySentence(row.node, cell)}
+      />
+    ));
+}
+
 /** The first index that a leader has just overwritten, or null. */
 function recentTruncation({ history }: LogRowView, world: WorldView | null): number | null {
   const { atUs = -Infinity, fromIndex = null } = history?.truncation ?? {};
   return (world?.nowUs ?? 0) - atUs < RECENT_US ? fromIndex : null;
 }
 
-/** A node's part of one column: an entry, or a run of entries that is labeled with its last term. */
+/** A node's part of one column: an entry, or a run of entries that is labeled like its last one. */
 function Entries({
   row,
   column,
@@ -286,7 +292,7 @@ function Entries({
   const term = isCompacted ? 0 : termAt(row, to);
   const look: CellLook =
     to > row.persistedIndex ? "unsynced" : row.appliedKnown && term > 0 ? "solid" : "pale";
-  const cell = from === column.to ? row.cells.find(({ index }) => index === to) : undefined;
+  const cell = row.cells.find(({ index }) => index === to);
   const label = cell === undefined ? null : entrySentence(row.node, cell);
   const word = wordOf({ from, to });
   const share = (to - from + 1) / (column.to - from + 1);
@@ -296,7 +302,10 @@ function Entries({
       hue={term === 0 ? "ink" : term}
       className={`${lit ? "lit" : ""} ${row.stranded.includes(to) ? "is-stranded" : ""}`}
       style={share < 1 ? { width: `calc(${share * 100}% - var(--gap))` } : undefined}
-      title={label ?? `entries ${from} to ${to}${isCompacted ? ", in a snapshot" : ""}`}
+      title={
+        (from === to ? label : null) ??
+        `entries ${from} to ${to}${isCompacted ? ", in a snapshot" : ""}`
+      }
       {...(label === null
         ? { "aria-hidden": true }
         : { role: "img", "aria-label": label, tabIndex: -1 })}
