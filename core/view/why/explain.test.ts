@@ -316,6 +316,12 @@ describe("in the paper's scenario", () => {
     expect(answerAfter(byHand(3, sent, DELIVER, DELIVER), "record")).toMatch(/^An injected fault/);
   });
 
+  test("explains a duplicate while a further attempt is on its way", () => {
+    const stored = [DELIVER, DELIVER];
+    const script = byHand(3, ELECTED, `${SEND} node=n1`, stored, "resend", stored, "resend");
+    expect(answerAfter(script, "duplicate:a")).toMatch(/^You resent record a/);
+  });
+
   test("names the injected fault behind a duplicate", () => {
     const script = `${emptyLogs(3)}\nrun 3s\ninjectFault dropResponse api=Produce\n${SEND}\nrun 2s`;
     expect(answerAfter(script, "duplicate:a")).toMatch(/^An injected fault dropped the response/);

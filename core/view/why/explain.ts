@@ -214,9 +214,14 @@ const RESOLVERS: Readonly<Record<string, Resolver>> = {
     return request === null || request.sentAtUs > past.atUs ? null : explainRequest(past, request);
   }),
   record: about(operationOf, explainRecord),
-  duplicate: about(lastAttempt, (past, request) => {
-    const found = recordOf(past, request)?.duplicate;
-    return found ? explainResponse(past, found) : explainDuplicate(past, request);
+  duplicate: about(operationOf, (past, { id }) => {
+    // The newest attempt may still be on its way.
+    for (const request of requestsOf(past, id).toReversed()) {
+      const found = recordOf(past, request)?.duplicate;
+      const result = found ? explainResponse(past, found) : explainDuplicate(past, request);
+      if (result !== null) return result;
+    }
+    return null;
   }),
   watermark: about(
     lastAttempt,
