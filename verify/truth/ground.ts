@@ -102,6 +102,12 @@ export class Ground {
     return leaders.sort((a, b) => this.term(b)! - this.term(a)!)[0] ?? 0;
   }
 
+  /** The running node with the newest configuration. */
+  get bestInformed(): number {
+    const applied = (node: number): number => this.status(node)?.applied ?? -1;
+    return this.nodes.sort((a, b) => applied(b) - applied(a))[0]!;
+  }
+
   /** The highest index that any node has ever committed. */
   get commit(): number {
     return Math.max(0, ...this.#events("committed").map(({ event }) => event.to));

@@ -145,6 +145,7 @@ export class EventContext {
     }
     this.members = { voters: [...this.nodes.keys()], learners: [] };
     this.everVoted = new Set(this.members.voters);
+    for (const node of this.everVoted) this.#configurations.set(node, this.members);
   }
 
   /** Records an event. Call this after `eventView` has described it. */
@@ -417,7 +418,7 @@ export class EventContext {
         node.hasAskedToJoin = true;
         break;
       case "membershipChanged":
-        if (this.followed !== null) this.#configurations.set(id, event);
+        this.#configurations.set(id, event);
         if (node.role !== "leader") break;
         this.members = event;
         for (const voter of event.voters) this.everVoted.add(voter);
@@ -475,7 +476,7 @@ export class EventContext {
     }
     if (event.to !== "leader") return;
     this.campaigners = [];
-    this.members = this.configurationOf(id);
+    if (this.followed !== null) this.members = this.configurationOf(id);
     this.leaders.set(event.term, id);
   }
 

@@ -108,6 +108,8 @@ export const blamed = (
 ): Finding => (fault ? tell`${clause}, because ${faultClause(fault, effect)}` : clause);
 
 const NAMED_FAULTS_MAX = 3;
+/** Leaves room for the clause in a short sentence. The steps show the other faults. */
+const DEED_WORDS_MAX = 20;
 
 /** Like `blamed`, for several nodes. If there are faults, the clause is about the nodes that the named ones affect. */
 export function blamedAll(
@@ -122,8 +124,12 @@ export function blamedAll(
   if (hits.length === 0) return clause(nodeList(nodes));
   const about = (some: typeof hits): Finding => clause(nodeList(some.map(({ node }) => node)));
   const groups = [...groupBy(hits, ({ fault }) => fault.event).values()];
-  const named = groups.slice(0, NAMED_FAULTS_MAX).flat();
-  const deeds = deedList(named.map(({ fault }) => fault));
+  const deedsOf = (some: typeof hits): RichText => deedList(some.map(({ fault }) => fault));
+  const choices = groups.slice(0, NAMED_FAULTS_MAX).map((_, at) => groups.slice(0, at + 1).flat());
+  const named =
+    choices.findLast((some) => plainText(deedsOf(some)).split(" ").length <= DEED_WORDS_MAX) ??
+    choices[0]!;
+  const deeds = deedsOf(named);
   return shown(
     tell`${about(hits.filter((one) => named.includes(one)))}, because ${deeds}`,
     groups.map((group) => faultStep(group[0].fault, sentenceOf(about(group)))),

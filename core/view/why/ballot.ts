@@ -187,7 +187,7 @@ export function shortfall(past: Past, ballot: Ballot): Reasons {
         (nodes) => clause(group[0], nodes),
       ),
     );
-  const tally = tell`${n} ${end === null ? "has" : "got"} ${word}s from ${voters.shareOf(counted)}`;
+  const tally = tell`Counting its own, ${n} ${end === null ? "has" : "got"} ${word}s from ${voters.shareOf(counted)}`;
   const [most = tally, next = tally] = voters.isJoint ? [tally, ...causes] : causes;
   const [first, second] = splitVote(past, ballot) ?? [most, slowRoundTrip(ballot) ?? next];
   return [shown(first, causes, voteMarks(past, ballot, "denied")), second];

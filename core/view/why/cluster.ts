@@ -193,12 +193,15 @@ function succession(past: Past): Reasons {
   const campaign = round && standing(past, round);
   if (campaign && past.endOf(round) === null) return campaign;
   const range = `${duration(past.electionTimeoutUs)} to ${duration(longestTicks(past.world) * past.world.options.tickUs)}`;
+  const timed = able.filter((node) => past.hasStartedRaft(node));
   const timers = past.isManual
     ? tell`Timers are stopped, so no election starts until you time out a node`
-    : shown(
-        tell`${nodeList(able)} can reach a majority, but must wait for an election timeout of ${range}`,
-        round === null && able.map((node) => timerReset(past, node)),
-      );
+    : timed.length === 0
+      ? tell`Raft has not started yet on ${nodeList(able)}`
+      : shown(
+          tell`${nodeList(timed)} can reach a majority, but must wait for an election timeout of ${range}`,
+          round === null && timed.map((node) => timerReset(past, node)),
+        );
   return campaign ? [campaign[0], timers] : [timers];
 }
 

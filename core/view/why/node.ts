@@ -125,8 +125,7 @@ export function followingOf(past: Past, node: number): EventOf<"leaderLearned"> 
 function following(past: Past, node: number): Finding {
   const [n, term, learned] = [nodeNoun(node), termNoun(past.term(node)), followingOf(past, node)];
   const timer = past.isManual ? ", and timers are stopped" : "";
-  if (past.group > 0 && past.lastInMemory(node, "groupOpened") === null)
-    return tell`${n} has not started Raft yet`;
+  if (!past.hasStartedRaft(node)) return tell`Raft has not started yet on ${n}`;
   if (!past.voters(node).all.includes(node))
     return tell`${n} is not a voter, so it never campaigns`;
   if (learned === null) return tell`${n} knows of no leader in ${term}${timer}`;

@@ -113,9 +113,17 @@ export function findPartition(past: Past, name: string): Partition | null {
       if (command.kind === "completeReassignment")
         [replicas, kept, isMoving] = [target, target, false];
     } else if (applied?.turn === one.turn && applied.node === one.node) {
-      if (isKind(one, "isrChanged") && isAbout(one.event, place))
-        isrChanges.push({ applied, change: one.event });
-      if (isKind(one, "partitionLeaderChanged") && isAbout(one.event, place))
+      // A broker that has just joined reports a partition's whole state as a change.
+      if (isKind(one, "isrChanged") && isAbout(one.event, place)) {
+        const from =
+          one.event.from.length > 0 ? one.event.from : (isrChanges.at(-1)?.change.to ?? []);
+        isrChanges.push({ applied, change: { ...one.event, from } });
+      }
+      if (
+        isKind(one, "partitionLeaderChanged") &&
+        isAbout(one.event, place) &&
+        one.event.leaderEpoch !== leaderChanges.at(-1)?.change.leaderEpoch
+      )
         leaderChanges.push({ applied, change: one.event });
     }
   }

@@ -338,6 +338,11 @@ export class Past {
     return this.lastOn(node, kind, (one) => one.id >= (start?.id ?? 0));
   }
 
+  /** A restarted node opens a partition's group only once it has the cluster's metadata. */
+  hasStartedRaft(node: number): boolean {
+    return this.group === 0 || this.lastInMemory(node, "groupOpened") !== null;
+  }
+
   /** The event with which a node deleted its replica of the group, unless it has another by now. */
   removal(node: number): EventOf<"replicaRemoved"> | null {
     const openedId = this.lastOn(node, "groupOpened")?.id ?? Infinity;

@@ -132,8 +132,10 @@ export const ELECTION_CLAIMS: readonly Claim[] = [
     (g, n, got, needed) => granted(g, n) === got && needs(g, n, needed, g.voters(n).length),
   ),
   state(
-    "<N> has (?:pre-)?votes from <D> of <D> voters, and a majority is <D>",
-    (g, n, got, all, needed) => granted(g, n) === got && needs(g, n, needed, all),
+    "Counting its own, <N> has (?:pre-)?votes from <D> of <D> voters, and a majority is <D>",
+    (g, n, got, all, needed) =>
+      new Set([n, ...(g.status(n)?.votes.granted.map(nodeOfMember) ?? [])]).size === got &&
+      needs(g, n, needed, all),
   ),
   state("<N> is still waiting for <L> to respond", (g, n, voters) => {
     const { role = "", votes } = g.status(n) ?? {};
@@ -184,9 +186,8 @@ export const ELECTION_CLAIMS: readonly Claim[] = [
   // A split needs a voter that was lost to a rival, and no winner.
   record(
     "^<N> .*(?:expired|out|not elected) in term <D>. The vote was split",
-    (g, candidate, term) =>
-      !won(g, ANY_NODE, term) &&
-      g.had(ANY_NODE, "voteRefused", { candidate, term, reason: "alreadyVoted" }),
+    (g, _, term) =>
+      !won(g, ANY_NODE, term) && g.had(ANY_NODE, "voteRefused", { term, reason: "alreadyVoted" }),
   ),
   record(
     "(?:The|split) vote in term <D>",

@@ -241,7 +241,15 @@ export const ENTRY_CLAIMS: readonly Claim[] = [
     nodes.every((n) => g.reaches(g.leader, n) && g.isMajority(g.leader, [n, ...holders(g, index)])),
   ),
 
+  state(
+    "<N> needs to know that <D> of <D> voters have it",
+    (g, n, needed, all) => g.voters(n).length === all && (all >> 1) + 1 === needed,
+  ),
+
   // Members.
+  record("^<N> is no longer a voter. The remaining voters? (?:is|are) <L>", (g, n, nodes) =>
+    g.had(ANY_NODE, "membershipChanged", ({ voters }) => areSame(voters, nodes) && !has(voters, n)),
+  ),
   record("<N> (?:become a|is a) voter", (g, n) => wasMember(g, n, "voters")),
   record("<N> (?:become a|a) learner[?.]", (g, n) => wasMember(g, n, "learners")),
   state("^<L> (?:is a learner|are learners)", (g, nodes) =>

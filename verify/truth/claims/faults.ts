@@ -59,13 +59,11 @@ export const FAULT_CLAIMS: readonly Claim[] = [
   state("<L> cannot campaign or vote", (g, nodes) => !nodes.some(g.isActive)),
   state(
     "[Oo]nly <L> (?:is|are) (?:running|active),",
-    (g, nodes) => nodes.every(g.isActive) && !nodes.some((n) => g.isMajority(n, nodes)),
+    (g, nodes) => nodes.every(g.isActive) && !g.isMajority(g.bestInformed, nodes),
   ),
   state("No node is running", (g) => !g.nodes.some(g.isUp)),
-  state(
-    "<N> (?:is still starting|has not started Raft yet)",
-    (g, n) => g.isUp(n) && g.status(n) === undefined,
-  ),
+  state("^<N> is still starting", (g, n) => g.isUp(n) && g.status(n) === undefined),
+  state("Raft has not started yet on <L>", (g, nodes) => !nodes.some((n) => g.status(n))),
   state("^<N>'s clock runs at <D>%", (g, n, percent) => g.process(n)?.clock.percent === percent),
   record("<N> lost power(?!, it could)", (g, n) => g.had(n, "powerLost")),
   record("<N> lost power (?:during|in the middle of) a write", (g, n) =>
@@ -157,6 +155,12 @@ export const FAULT_CLAIMS: readonly Claim[] = [
     "<N> (?:is the Raft|still acts as) leader[^.;]*\\. It cannot reach a majority",
     (g, n) => !g.reachesMajority(n),
   ),
+  state(
+    "<N> cannot reach [^.]*\\. It is left with <D> of <D> voters",
+    (g, n, reached, all) =>
+      g.voters(n).length === all &&
+      g.voters(n).filter((one) => g.reaches(n, one)).length === reached,
+  ),
   state("^Why can <N> not reach a majority", (g, n) => !g.reachesMajority(n)),
   state(
     "No node can reach a majority",
@@ -164,9 +168,6 @@ export const FAULT_CLAIMS: readonly Claim[] = [
   ),
   state(
     "so nothing can be committed",
-    (g) =>
-      !g.nodes.some(
-        (n) => g.isActive(n) && g.isVoter(n) && g.isMajority(n, g.nodes.filter(g.isActive)),
-      ),
+    (g) => !g.isMajority(g.bestInformed, g.nodes.filter(g.isActive)),
   ),
 ];

@@ -21,7 +21,8 @@ const isrChanged = (g: Ground, name: string | null, n: number, isJoining: boolea
     (one) =>
       (name ?? nameOf(one)) === nameOf(one) &&
       has(one.to, n) === isJoining &&
-      has(one.from, n) !== isJoining,
+      // A broker that has just joined knows no earlier ISR.
+      (one.from.length === 0 || has(one.from, n) !== isJoining),
   );
 
 const isShort = ({ isr, replicas, group }: PartitionMetadata): boolean =>

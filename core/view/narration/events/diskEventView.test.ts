@@ -180,6 +180,9 @@ describe("narration of membership changes", () => {
       term: 4 as never,
       cause: "electionTimeout",
     } as const;
+    // A candidate counts by the last configuration that it has applied.
+    expect(describer.describe(1, campaign)).toContain("it needs 2 of 2 votes.");
+    describer.describe(1, members([1, 2, 3, 4]));
     expect(describer.describe(1, campaign)).toContain("it needs 3 of 4 votes.");
   });
 

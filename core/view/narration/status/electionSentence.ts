@@ -22,7 +22,7 @@ export function withoutLeader(scene: Scene): Sentences | null {
   if (candidate !== undefined) {
     const votes = Object.values(candidate.votes).filter((vote) => vote === "granted").length;
     // A candidate counts by its own configuration, which may be an old one.
-    const { length } = configurationOf(scene, candidate).voters;
+    const { length } = (scene.configurationOf?.(candidate.id) ?? configurationOf(scene)).voters;
     const word = candidate.role === "candidate" ? "votes" : "pre-votes";
     return {
       ...state,
