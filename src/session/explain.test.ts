@@ -1,7 +1,7 @@
 import { scriptedRun } from "@chronik/core/sim/actions";
 import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
-import { collapsedColumns } from "../../ui/scenes/board/logColumns.ts";
+import { foldedColumns } from "../../ui/scenes/board/logColumns.ts";
 import { Replay } from "./replay.ts";
 
 function play(script: string, options = "", followed: string | null = null) {
@@ -64,9 +64,7 @@ test("a stale leader's entries are its own from where the logs diverge", () => {
   const { stranded, commit, lastIndex } = view.logs["n2"]!;
   expect(view.log.firstIndex).toBeGreaterThan(commit + 1);
   expect(stranded[0]).toBe(commit + 1);
-  expect(collapsedColumns(lastIndex, view.logs["n1"], Object.values(view.logs))[0]?.to).toBe(
-    commit,
-  );
+  expect(foldedColumns(lastIndex, 4, view.log, Object.values(view.logs))[0]?.to).toBe(commit);
   expect(ask(`entry:${commit + 1}:1`)).toMatch(/of term 1 not committed.*isolated n2/);
   expect(ask(`entry:${commit + 1}:2`)).toMatch(/^Why is entry \d+ committed/);
 });
