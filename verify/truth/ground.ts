@@ -16,10 +16,13 @@ export type EventOf<Kind> = Omit<WorldEvent, "event"> & { readonly event: Of<Eve
 /** The values that some fields must have, or any other condition. */
 type Filter<Item> = { readonly [Name in keyof Item]?: unknown } | ((item: Item) => boolean);
 
-const passesFilter = <Item>(item: Item, filter: Filter<Item>): boolean =>
+const passesFilter = <Item extends object>(
+  item: Item,
+  filter: Readonly<Record<string, unknown>> | ((item: Item) => boolean),
+): boolean =>
   typeof filter === "function"
     ? filter(item)
-    : Object.entries(filter).every(([name, value]) => item[name as keyof Item] === value);
+    : Object.entries(filter).every(([name, value]) => Reflect.get(item, name) === value);
 
 export interface Observed {
   readonly world: World;

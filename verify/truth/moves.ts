@@ -209,6 +209,8 @@ const holdFlights =
 export const RARE_SITUATIONS: Readonly<Record<string, (driver: Driver) => void>> = {
   "a slow clock": script("skewClock n3 percent=80"),
   "a cut link": script("setLink n2 n3 isCut=true"),
+  "a link that is cut both ways": script("setLink n2 n3 isCut=true bothWays=true"),
+  "a large failover": script("createTopic many partitionCount=9\nrun 2s\nkill n3"),
   "a lossy link": script("setLink n2 n3 lossPercent=5"),
   "a lossy network": script("setNetwork latencyMinUs=5000 latencyMaxUs=9000 lossPercent=1"),
   "a breakpoint": script("holdStage n3 advance on"),

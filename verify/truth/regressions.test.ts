@@ -38,6 +38,11 @@ test("a restarted node follows no leader before it has opened the group", () => 
   expect(said(script, "role:n2")).toContain("Raft has not started yet on n2.");
 });
 
+test("a node whose disk was wiped is in term 0", () => {
+  const script = `${KAFKA}; kill n3; restart n3; run 1s; wipeDisk n3; restart n3; run 1ms`;
+  expect(said(script, "role:n3")).toContain("knows of no leader in term 0");
+});
+
 test("a follower knows a leader that has won another term without it", () => {
   const again = "timeOut n3 raftGroup=orders-0";
   const drop = (node: number): string => `dropInbox orders-0 node=n${node}`;

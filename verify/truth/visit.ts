@@ -57,7 +57,7 @@ class StillReplay extends Replay {
 }
 
 /** A run with its page. */
-export class Visit {
+class Visit {
   readonly name: string;
   readonly events: WorldEvent[] = [];
   readonly flights: Set<Flight> = new Set();

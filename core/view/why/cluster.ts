@@ -158,9 +158,7 @@ function succession(past: Past): Reasons {
   if (past.group !== 0 && past.last("groupOpened") === null)
     return [tell`The Raft group has not been created yet`];
   const leader = past.leader?.node;
-  const voters = past.nodes.filter(
-    (node) => past.voters(node).all.includes(node) && past.removal(node) === null,
-  );
+  const voters = past.nodes.filter((node) => past.isVoter(node) && past.removal(node) === null);
   const running = voters.filter((node) => past.faultOn(node, "down", "paused") === null);
   const able = running.filter((node) => node !== leader && reachesMajority(past, node));
   const [best] = running.toSorted(

@@ -126,8 +126,7 @@ function following(past: Past, node: number): Finding {
   const [n, term, learned] = [nodeNoun(node), termNoun(past.term(node)), followingOf(past, node)];
   const timer = past.isManual ? ", and timers are stopped" : "";
   if (!past.hasStartedRaft(node)) return tell`Raft has not started yet on ${n}`;
-  if (!past.voters(node).all.includes(node))
-    return tell`${n} is not a voter, so it never campaigns`;
+  if (!past.isVoter(node)) return tell`${n} is not a voter, so it never campaigns`;
   if (learned === null) return tell`${n} knows of no leader in ${term}${timer}`;
   const [leader, elected] = [nodeNoun(learned.event.leader), past.winner(learned.event.term)];
   return shown(

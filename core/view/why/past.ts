@@ -301,14 +301,16 @@ export class Past {
 
   /** The event with which a node last read the group's state from its disk. */
   start(node: number): EventOf<"recovered" | "groupOpened"> | null {
-    return this.lastOn(node, this.group === 0 ? "recovered" : "groupOpened");
+    // A node that starts with an empty disk recovers nothing.
+    return this.group === 0
+      ? this.lastInMemory(node, "recovered")
+      : this.lastOn(node, "groupOpened");
   }
 
   term(node: number): number {
     const [raised, start] = [this.lastOn(node, "termRaised"), this.start(node)];
-    return raised !== null && raised.id > (start?.id ?? 0)
-      ? raised.event.to
-      : (start?.event.term ?? 0);
+    const sinceId = (start ?? this.lastOn(node, "processStarted"))?.id ?? 0;
+    return raised !== null && raised.id > sinceId ? raised.event.to : (start?.event.term ?? 0);
   }
 
   /** Whether the run is Raft as in the paper, which is explained without Kafka's words. */
@@ -345,13 +347,23 @@ export class Past {
 
   /** The event with which a node deleted its replica of the group, unless it has another by now. */
   removal(node: number): EventOf<"replicaRemoved"> | null {
-    const openedId = this.lastOn(node, "groupOpened")?.id ?? Infinity;
+    return this.#removalAfter(node, this.lastOn(node, "groupOpened")?.id ?? Infinity);
+  }
+
+  /** Whether a node considers itself a voter. A new replica knows no voters until it applies a change. */
+  isVoter(node: number): boolean {
+    const changedId = this.lastOn(node, "membershipChanged")?.id ?? 0;
+    const hasForgotten = this.group > 0 && this.#removalAfter(node, changedId) !== null;
+    return !hasForgotten && this.voters(node).all.includes(node);
+  }
+
+  #removalAfter(node: number, sinceId: number): EventOf<"replicaRemoved"> | null {
     const isOwn = ({ topic, partition }: EventOf<"replicaRemoved">["event"]): boolean =>
       this.world.processes.some(
         ({ broker }) =>
           broker?.metadata.partitions.get(partitionKey(topic, partition))?.group === this.group,
       );
-    return this.lastOn(node, "replicaRemoved", ({ id, event }) => id > openedId && isOwn(event));
+    return this.lastOn(node, "replicaRemoved", ({ id, event }) => id > sinceId && isOwn(event));
   }
 
   role(node: number): RoleChange | null {

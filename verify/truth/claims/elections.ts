@@ -144,6 +144,17 @@ export const ELECTION_CLAIMS: readonly Claim[] = [
   }),
 
   // Votes.
+  record("<N> has already voted for <N> in term <D>", voted),
+  record(
+    "<N>'s log ends at entry <D> of term <D>, like <N>'s",
+    (g, _, candidateIndex, candidateTerm) =>
+      g.decided(ANY_NODE, "voteCast", {
+        candidateIndex,
+        candidateTerm,
+        lastIndex: candidateIndex,
+        lastTerm: candidateTerm,
+      }),
+  ),
   record("<N> won (?:the election for )?term <D>\\b(?! in the partition)", won),
   record("<N> (?:not w[io]n|was not elected in) term <D>", (g, n, term) => !won(g, n, term)),
   record(

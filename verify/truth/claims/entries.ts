@@ -181,6 +181,19 @@ export const ENTRY_CLAIMS: readonly Claim[] = [
 
   // Commits.
   record(
+    "^Why (?:is|are) entr\\w+ (?:\\d+ to )?<D> .*<N>'s own disk is a majority",
+    (g, index, n) =>
+      g.had(
+        n,
+        "committed",
+        ({ to, decision }) => index <= to && decision?.kind === "commitAdvanced",
+      ),
+  ),
+  record(
+    "A majority has entry <D> on disk, and it is from the leader's own term <D>",
+    (g, index, term) => index <= g.commit && g.had(ANY_NODE, "entryProposed", { index, term }),
+  ),
+  record(
     "^(?:Why (?:is|are) )?[Ee]ntr(?:y|ies \\d+ (?:to|and)) <D> (?:\\(record \\w+\\) )?(?:is |are |was )?committed",
     (g, index) =>
       index <= g.commit ||

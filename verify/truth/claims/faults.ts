@@ -130,6 +130,11 @@ export const FAULT_CLAIMS: readonly Claim[] = [
     nodes.every((n) => g.had(ANY_NODE, "messageLost", ({ flight }) => flight.to.id === n)),
   ),
 
+  state(
+    "^The link from <N> to <N> is down. The other direction is down",
+    (g, from, to) => !g.passes(to, from),
+  ),
+
   // Who can reach whom.
   state("<L>(?: is| are)? (?:unreachable|partly reachable)", (g, nodes) =>
     nodes.every((n) => isApart(g, n)),

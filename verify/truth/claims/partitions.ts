@@ -76,6 +76,14 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
     ),
   ),
 
+  record("^<D> partitions have new leaders", (g, count) => {
+    const sinceId = g.anyTime.find(ANY_NODE, "actionTaken").at(-1)!.id;
+    const changes = g.anyTime
+      .find(ANY_NODE, "partitionLeaderChanged", ({ from, to }) => from !== to && from > 0 && to > 0)
+      .filter(({ id }) => id > sinceId);
+    return new Set(changes.map(({ event }) => nameOf(event))).size >= count;
+  }),
+
   // ISRs.
   record("<N> join(?:ed)? the ISR of <W>", (g, n, name) => isrChanged(g, name, n, true)),
   record("<N> (?:left|leave) the ISR of <W>", (g, n, name) => isrChanged(g, name, n, false)),
