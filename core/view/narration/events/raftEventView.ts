@@ -205,7 +205,8 @@ function electionFailedReason(
   context: EventContext,
 ): RichText {
   const refused = context.voters(node, lostTerm, false);
-  if (isSplitVote(context.camps(node, lostTerm)))
+  // A candidate that cannot reach a majority loses with or without rivals.
+  if (context.reachesMajority(node) && isSplitVote(context.camps(node, lostTerm)))
     return say`The vote was split: other votes went to ${nodeList(context.rivals(node, lostTerm))}.`;
   if (refused.length > 0) return say`${nodeList(refused)} did not grant its vote request.`;
   if (event.cause === "higherTerm") return say`It learned of the newer ${termNoun(event.term)}.`;
