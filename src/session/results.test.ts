@@ -25,6 +25,8 @@ test.each([
   ["createTopic orders", /TOPIC_ALREADY_EXISTS/],
   ["deleteTopic orders", /^Topic orders was deleted\.$/],
   [MOVE, /^orders-0 has moved\.$/],
+  [MOVE.replace("; admin", "; kill n4; run 3s; admin"), /^orders-0 is moving to n4/],
+  ["produce orders 0 key=a value=1; run 60ms; kill n2", /is the Raft leader in term 2\.$/],
   ["createTopic r replicationMode=raft; run 3s; " + MOVE.replace("orders", "r"), /^r-0 has moved/],
 ])("the headline keeps the result of “%s”", (steps, pattern) => {
   expect(atRest(steps).headline).toMatch(pattern);

@@ -8,6 +8,7 @@ import { plainText } from "../../shared/glyph/Rich.tsx";
 import { useMedia } from "../../shared/hooks/useMotion.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
 import { hasTask } from "./LessonTask.tsx";
+import { uneventfulText } from "./uneventfulText.ts";
 
 /** A larger ring needs the room of all lines but the newest. */
 const SMALL_RING_MAX = 4;
@@ -17,7 +18,7 @@ const ROOMY = `${WIDER_THAN_PHONE} and (min-height: 720px)`;
 export function Timeline(): ReactNode {
   const timeline = useView(({ world }) => world?.timeline ?? null);
   const isCrowded = useView(({ world }) => (world?.nodeNames.length ?? 0) > SMALL_RING_MAX);
-  const isFollowing = useView(({ followed }) => followed !== null);
+  const uneventful = useView(uneventfulText);
   const isBrief = !useMedia(ROOMY) || isCrowded;
   // In Manual mode the headline sums up each step, and a lesson's task needs the room.
   const isHidden = useView(
@@ -33,13 +34,7 @@ export function Timeline(): ReactNode {
             {timeline.lines.map((line, at) => (
               <Line key={line.id} line={line} isAction={at === 0} />
             ))}
-            {timeline.isUneventful ? (
-              <li className="uneventful">
-                {isFollowing
-                  ? "The leader has not changed since."
-                  : "No leader, ISR or topic has changed since."}
-              </li>
-            ) : null}
+            {uneventful === null ? null : <li className="uneventful">{uneventful}</li>}
           </ol>
           <button
             type="button"

@@ -1,6 +1,7 @@
 import type { SentenceView } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
 import { plainText } from "../../shared/glyph/Rich.tsx";
+import { uneventfulText } from "./uneventfulText.ts";
 
 /** A line of the timeline waits this long, because it may still grow or become the headline. */
 const SETTLED_US = 500_000;
@@ -29,6 +30,11 @@ export class Announcements {
     if (actionId !== this.#actionId || world.nowUs < this.#nowUs) this.#heard.clear();
     [this.#actionId, this.#nowUs] = [actionId, world.nowUs];
     const news = [...this.#headline(sentence, state), ...this.#otherResults(state)];
+    const uneventful = uneventfulText(state);
+    if (uneventful !== null && !this.#heard.has(uneventful)) {
+      this.#heard.add(uneventful);
+      news.push(uneventful);
+    }
     if (news.length > 0) this.#text = news.join(" ");
     return this.#text;
   }

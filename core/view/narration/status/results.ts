@@ -10,6 +10,8 @@ import type { Fold } from "./folds.ts";
 /** An event since the last action, with its description. */
 export interface News extends WorldEvent {
   readonly view: EventView;
+  /** Set if the last action was a fault, so that any client's request is from before it. */
+  readonly followsFault?: boolean;
 }
 
 interface Result extends News {
@@ -33,14 +35,15 @@ export class Results {
     if (state !== null && this.#results.delete(state)) this.#folded = null;
     if (rankOf(news) === null) return;
     const fold = event.kind === "commandApplied" ? foldOf(event.command, context) : undefined;
-    const key = (isAboutLeader(news) && state) || subjectOf(news, fold);
+    const key = (isAboutState(news) && state) || subjectOf(news, fold);
     this.#results.delete(key);
     this.#results.set(key, { ...news, fold });
     this.#folded = null;
   }
 }
 
-const isAboutLeader = ({ event }: News): boolean =>
+/** A later event can make such a sentence false. */
+const isAboutState = ({ event }: News): boolean =>
   event.kind === "commandApplied" || (event.kind === "roleChanged" && event.to === "leader");
 
 function subjectOf({ node, event, view }: News, fold: Fold | undefined): string {
@@ -103,14 +106,15 @@ export const isDisaster = (news: News): boolean => rankOf(news) === "disaster";
 export const isResponse = (news: News): boolean => rankOf(news) === "response";
 
 /** Null unless the event is a result, whose sentence holds until a later event outdates it. */
-function rankOf({ event, view }: News): Rank | null {
+function rankOf({ event, view, followsFault }: News): Rank | null {
   if (view.drama === "loss" || view.drama === "violation") return "disaster";
   if (event.kind === "commandApplied")
     return event.noOpReason === null ? commandRank(event.command) : null;
+  const served = followsFault ? "progress" : "outcome";
   if (event.kind === "requestEnded") {
     // A request that fails is usually retried, and a change that succeeds has a more telling result.
     if (view.importance === 1 || view.tone === "warn") return "response";
-    return view.tone === "bad" ? "duplicate" : "outcome";
+    return view.tone === "bad" ? "duplicate" : served;
   }
   if (view.importance === 1) return null;
   switch (event.kind) {
@@ -118,11 +122,12 @@ function rankOf({ event, view }: News): Rank | null {
     case "duplicateFound":
       return "duplicate";
     case "produceAnswered":
+      return served;
     case "membershipChanged":
     case "damageFound":
       return "outcome";
     case "readProgressed":
-      return event.read.state === "confirming" ? null : "outcome";
+      return event.read.state === "confirming" ? null : served;
     case "roleChanged":
       return event.to === "leader" ? "raftLeader" : event.to === "follower" ? "progress" : null;
     case "logTruncated":
@@ -151,6 +156,7 @@ function commandRank(command: MetadataCommand): Rank | null {
     case "createPartitions":
     case "alterTopic":
     case "deleteRecords":
+    case "reassignPartition":
     case "completeReassignment":
     case "removeNode":
       return "outcome";

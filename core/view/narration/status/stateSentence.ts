@@ -367,7 +367,7 @@ function nodesUnavailable(scene: Scene): Sentences | null {
       affected.length > 0
         ? say`The others still form a majority; ${count(affected.length, "partition is", "partitions are")} under-replicated.`
         : say`The others still form a majority.`,
-    subject: "leader",
+    subject: `quorum:${leader}`,
   };
 }
 

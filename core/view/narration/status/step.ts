@@ -1,3 +1,4 @@
+import type { MetadataCommand } from "../../../metadata/command.ts";
 import type { Action } from "../../../sim/actions/actions.ts";
 import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
@@ -27,6 +28,7 @@ export class Step {
   isSetup = false;
   /** The action in words. Null during the setup, and for a read-only action. */
   action: { readonly atUs: number; readonly what: RichText; readonly tone: Tone } | null = null;
+  #isFault = false;
   #results = new Results();
   /** Oldest first, and keyed so that an event replaces the one that it outdates. */
   readonly #news = new Map<string | number, News>();
@@ -50,7 +52,8 @@ export class Step {
     this.startId = id;
     this.isSending = action.kind === "produce" || action.kind === "resend";
     this.isSetup = context.setupActions.has(action);
-    const { sentence, tone } = actionOf(taken, context);
+    const { sentence, tone, fault } = actionOf(taken, context);
+    this.#isFault = fault !== undefined;
     this.action = this.isSetup || sentence === null ? null : { atUs, what: sentence, tone };
     this.#results = new Results();
     this.#news.clear();
@@ -60,7 +63,8 @@ export class Step {
     const { event } = one;
     if (view === null) return;
     const state = stateChangedBy(one);
-    if (!this.isSetup) this.#results.observe({ ...one, view }, state, context);
+    const news = { ...one, view, followsFault: this.#isFault };
+    if (!this.isSetup) this.#results.observe(news, state, context);
     const key = (view.drama === "loss" ? null : state) ?? one.id;
     this.#news.delete(key);
     // Timing out a leader has no effect, so no other event would answer the user.
@@ -69,7 +73,7 @@ export class Step {
       event.action.kind === "timeOut" &&
       context.node(event.action.node).role === "leader";
     if (view.importance === 1 && !context.isManual && !isTimeout) return;
-    this.#news.set(key, { ...one, view });
+    this.#news.set(key, news);
     if (this.#news.size > EVENTS_MAX) this.#news.delete(this.#news.keys().next().value!);
   }
 }
@@ -88,11 +92,21 @@ function stateChangedBy({ node, event }: WorldEvent): string | null {
     case "diskSpaceReturned":
       return `disk:${node}`;
     case "commandApplied":
-      return event.noOpReason === null &&
-        (event.command.kind === "setPartitionLeader" ||
-          (event.command.kind === "reportPartitionLeader" && event.command.lagging === undefined))
-        ? partitionNoun(event.command).ref
-        : null;
+      return event.noOpReason === null ? stateSetBy(event.command) : null;
+    default:
+      return null;
+  }
+}
+
+function stateSetBy(command: MetadataCommand): string | null {
+  switch (command.kind) {
+    case "setPartitionLeader":
+      return partitionNoun(command).ref;
+    case "reportPartitionLeader":
+      return command.lagging === undefined ? partitionNoun(command).ref : null;
+    case "reassignPartition":
+    case "completeReassignment":
+      return `move:${partitionNoun(command).text}`;
     default:
       return null;
   }
