@@ -14,18 +14,18 @@ export const Caption = memo(function Caption(): ReactNode {
       ? undefined
       : world?.log.recent,
   );
-  if (recent === undefined) return null;
-  const { groups, isSetup } = recent;
+  if (recent === undefined || recent.isSetup) return null;
+  const { groups } = recent;
   const kept = groups.toSorted(byWeight).slice(0, GROUPS_MAX);
   return (
     <div className="board-caption" role="group" aria-label="Newest entries">
       {groups
         .filter((group) => kept.includes(group))
         .map((group) => (
-          <Group key={group.indexes[0]} group={group} isMain={!isSetup && group === kept[0]} />
+          <Group key={group.indexes[0]} group={group} isMain={group === kept[0]} />
         ))}
       {kept.some(({ isCommitted }) => !isCommitted) ? <i>not committed</i> : null}
-      {groups.length === 0 && !isSetup ? "No new entries since the last action." : null}
+      {groups.length === 0 ? "No new entries since the last action." : null}
     </div>
   );
 });

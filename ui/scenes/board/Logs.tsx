@@ -98,6 +98,8 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
   const columns =
     fixedCount === null ? lastColumns(last, count) : foldedColumns(last, count, head, rows);
   const words = useMemo(() => wordsOf(head), [head]);
+  // The first screen has words enough.
+  const isWorded = (row: LogRowView): boolean => row === guide || head.recent?.isSetup !== true;
   const newest = guide?.lastIndex ?? 0;
   return (
     <section
@@ -133,7 +135,7 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
           key={row.node}
           row={row}
           columns={columns}
-          wordOf={(column) => columnWord(row, column, head, words)}
+          wordOf={(column) => (isWorded(row) ? columnWord(row, column, head, words) : "")}
           namesTerms={isFull && row === guide}
           emptyText={isAlone ? "No Raft log" : "empty"}
         />
