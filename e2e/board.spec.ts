@@ -56,7 +56,7 @@ test("the board names the entries of a failover, and links each to what it chang
   const entries = page.getByRole("group", { name: "Newest entries" }).getByRole("img");
   const tags = cluster.region("Partitions").getByRole("img", { name: /^Entry \d+ set / });
   const link = page.locator(".board-link > path");
-  await expect(entries.first()).toHaveAccessibleName("Entry 8: Create orders");
+  await expect(entries).toHaveCount(0);
   await expect(tags).toHaveCount(0);
 
   await cluster.kill("n1");

@@ -98,8 +98,11 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
   const columns =
     fixedCount === null ? lastColumns(last, count) : foldedColumns(last, count, head, rows);
   const words = useMemo(() => wordsOf(head), [head]);
-  // The first screen has words enough.
-  const isWorded = (row: LogRowView): boolean => row === guide || head.recent?.isSetup !== true;
+  const wordOf = (row: LogRowView, column: LogColumn): string => {
+    // The first screen has words enough, so it names only the leader's newer entries.
+    const isBare = head.recent?.isSetup && (row !== guide || (column.from === 1 && column.to > 1));
+    return isBare ? "" : columnWord(row, column, head, words);
+  };
   const newest = guide?.lastIndex ?? 0;
   return (
     <section
@@ -135,7 +138,7 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
           key={row.node}
           row={row}
           columns={columns}
-          wordOf={(column) => (isWorded(row) ? columnWord(row, column, head, words) : "")}
+          wordOf={(column) => wordOf(row, column)}
           namesTerms={isFull && row === guide}
           emptyText={isAlone ? "No Raft log" : "empty"}
         />
