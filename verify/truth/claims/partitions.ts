@@ -1,4 +1,6 @@
 /** Partitions, their leaders and ISRs, moves, topics, and the clients' requests. */
+import type { Index } from "../../../core/base/ids.ts";
+import { decodeCommand } from "../../../core/metadata/index.ts";
 import type { MetadataCommand, PartitionMetadata } from "../../../core/metadata/index.ts";
 import type { RequestRecord } from "../../../core/sim/client/history.ts";
 import { ErrorCode } from "../../../core/wire/index.ts";
@@ -114,12 +116,15 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
   state("^(?:Why is )?<W> (?:is )?below min ISR", (g, name) =>
     g.inPartition(name, (one) => one.isr.length < minIsrOf(g, one)),
   ),
-  record("is proposed in entry <D>", (g, index) =>
-    g.had(
-      ANY_NODE,
-      "entryProposed",
-      (one) => one.index === index && one.command?.kind === "updateIsr",
-    ),
+  // An entry is in the leader's log before the Ready that reports its proposal.
+  state("is proposed in entry <D>", (g, index) =>
+    g.world.processes.some(({ broker }) => {
+      const raft = broker?.raft;
+      if (raft == null || index < raft.firstIndex || index > raft.lastIndex) return false;
+      const entries = raft.entries(index as Index, (index + 1) as Index);
+      const decoded = typeof entries === "string" ? null : decodeCommand(entries[0]!.data);
+      return decoded?.ok === true && decoded.command.kind === "updateIsr";
+    }),
   ),
 
   // Moves and topics.
