@@ -237,6 +237,8 @@ const RULINGS: Rulings = {
       say`matchIndex for ${member(d.from)} is ${d.match}, and ${n}'s log ends at ${d.lastIndex}.`,
       does("make", "made", `${n.text} resume replication`),
     ),
+  transferCaughtUp: (d, n) =>
+    passed("match", say`${member(d.transferee)} has ${n}'s whole log, so it can take over.`),
   followerUpToDate: (d) =>
     passed(
       "probe",

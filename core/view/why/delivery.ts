@@ -30,6 +30,10 @@ const WORDINGS: Partial<Record<RaftDecision["kind"], Wording>> = {
   snapshotIgnored: ["skip", REPEATED],
   ackOutdated: ["learn nothing from", "A follower also confirms appends without new entries"],
   followerProbed: ["resend after", "A leader retries until a follower has confirmed its whole log"],
+  transferCaughtUp: [
+    "hand over after",
+    "A leader hands over only to a follower that has caught up",
+  ],
   followerUpToDate: ["resend nothing after", "A leader sends only what a follower lacks"],
 };
 

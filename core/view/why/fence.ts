@@ -97,7 +97,8 @@ function sessionEnd(now: Past, ended: EventOf<"brokerSessionEnded">): Traced {
     prompts: isRaft(0, "MsgHeartbeat", "MsgApp"),
     stalls: ["down", "paused", "fullDisk"],
   };
-  const elected = past.role(ended.node);
+  // A controller can step down in the tick in which it ends a session.
+  const elected = past.lastOn(ended.node, "roleChanged", ({ event }) => event.to === "leader");
   const silence = findSilence(past, expected, elected?.atUs ?? 0);
   const fault = silence.blame ?? skewedClock(past, ended.node, broker);
   const timeout = `broker.session.timeout.ms=${Math.round(past.world.options.brokerSessionTimeoutUs / 1_000)}`;

@@ -27,8 +27,9 @@ const isrChanged = (g: Ground, name: string | null, n: number, isJoining: boolea
       (one.from.length === 0 || has(one.from, n) !== isJoining),
   );
 
-const isShort = ({ isr, replicas, group }: PartitionMetadata): boolean =>
-  group === 0 && isr.length < replicas.length;
+/** As in Kafka, the replicas that a move is adding do not count. A Raft group's lagging voter does. */
+const isShort = ({ isr, replicas, addingReplicas }: PartitionMetadata): boolean =>
+  isr.length < replicas.length - addingReplicas.length;
 
 const minIsrOf = (g: Ground, { topic }: PartitionMetadata): number =>
   g.metadata!.topics.get(topic)!.config.minInsyncReplicas;

@@ -360,6 +360,8 @@ function subjectOf({ kind, by, flight }: Decided, step: Step): string {
   const own = step.news.findLast(
     ({ node, event }) =>
       node === by &&
+      // The news is the term, and not the campaign that it ended.
+      !(kind === "higherTermReceived" && event.kind === "roleChanged" && event.from !== "leader") &&
       (event.kind === kind || ("decision" in event && event.decision?.kind === kind)),
   );
   return own?.view.subject ?? `delivery:${flight.id}`;
