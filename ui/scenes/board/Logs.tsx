@@ -299,7 +299,6 @@ function Entries({
     to > row.persistedIndex ? "unsynced" : row.appliedKnown && term > 0 ? "solid" : "pale";
   const cell = row.cells.find(({ index }) => index === to);
   const label = cell === undefined ? null : entrySentence(row.node, cell);
-  const word = wordOf({ from, to });
   const share = (to - from + 1) / (column.to - from + 1);
   return (
     <Tile
@@ -320,7 +319,7 @@ function Entries({
     >
       {isCompacted ? "S" : term === 0 ? "…" : `${isOneTerm(row, from, to) ? "" : "≤"}${term}`}
       {!isNamed ? (
-        <small className="entry-name cut-short">{word.replace("isr", "ISR")}</small>
+        <small className="entry-name cut-short">{wordOf({ from, to }).replace("isr", "ISR")}</small>
       ) : cell === undefined ? null : (
         <EntryName cell={cell} />
       )}

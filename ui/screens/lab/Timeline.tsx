@@ -32,7 +32,7 @@ export function Timeline(): ReactNode {
         <>
           <ol aria-label="Since the last action">
             {timeline.lines.map((line, at) => (
-              <Line key={line.id} line={line} isAction={at === 0} />
+              <Line key={at} line={line} isAction={at === 0} />
             ))}
             {uneventful === null ? null : <li className="uneventful">{uneventful}</li>}
           </ol>
