@@ -1,6 +1,7 @@
 import { scriptedRun } from "@chronik/core/sim/actions";
 import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
+import { emptyLogs } from "../../core/sim/paperScripts.ts";
 import { Replay } from "./replay.ts";
 
 /** The headline and the timeline ten seconds after the user's steps. */
@@ -65,4 +66,11 @@ test("an action without a consequence says so", () => {
   const { lines, timeline } = atRest("timeOut n2");
   expect(lines).toEqual(["You timed out n2."]);
   expect(timeline?.isUneventful).toBe(true);
+});
+
+test("in the paper's words, the timeline names no partition", () => {
+  const { run, endsAtUs } = scriptedRun(`${emptyLogs(3)}\nproduce orders 0 key=a value=1\nrun 1s`);
+  const replay = new Replay(run, null, "explained", undefined, "orders-0");
+  while (replay.runChunk(run.actions, endsAtUs).kind === "unfinished");
+  expect(plainText(replay.view().timeline!.lines[0]!.what)).toBe("You sent a record.");
 });

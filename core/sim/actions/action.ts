@@ -43,6 +43,8 @@ export interface ActionTarget {
   readonly isController?: boolean;
   /** Whether the message travels between brokers, instead of on a client's connection. */
   readonly isBetweenBrokers?: boolean;
+  /** Whether the run shows Raft as in the paper, without Kafka's words. */
+  readonly isPlain?: boolean;
 }
 
 /** The words for an action. A step that nobody needs to read about has none. */

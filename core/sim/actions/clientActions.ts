@@ -57,8 +57,8 @@ const produce: ActionTable<ProduceOperation> = {
   defaults: { acks: -1, node: null },
   check: (action, world) => mustHavePartition(action, world) ?? mustWaitForAll(action),
   take: (action, { clients }) => clients.invoke(action),
-  describe: (action) => ({
-    did: say`sent a record to ${partitionNoun(action)}`,
+  describe: (action, { isPlain }) => ({
+    did: isPlain ? "sent a record" : say`sent a record to ${partitionNoun(action)}`,
     effect:
       action.acks === -1 ? "a client sent a record" : `a client wrote with acks=${action.acks}`,
   }),

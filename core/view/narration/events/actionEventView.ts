@@ -28,6 +28,7 @@ export function actionOf(
   return actionDescription(action, {
     actor: fault === undefined ? context.actorOf(action) : `Fault ${fault}`,
     isController: node != null && context.node(node).role === "leader",
+    isPlain: context.isPlain,
     ...(message && {
       name: [{ text: flightLabel(flightView(message)), ref: `message:${message.id}` }],
       isBetweenBrokers: message.from.kind === "node" && message.to.kind === "node",
