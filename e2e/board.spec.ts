@@ -64,7 +64,7 @@ test("the board names the entries of a failover, and links each to what it chang
   await expect(entries).toHaveText([/Fence n1/, /orders-0: leader n2/, /Three ISRs without n1/]);
   await expect(cluster.logRow("n2")).toContainText("1earlier1fence1leader1ISR");
   await expect(tags).toHaveCount(4);
-  // A folded cell keeps its entries in order, and stands for the last one.
+  // A folded cell keeps its entries in order, and is named after the last one.
   await expect(cluster.entries("n2").nth(-2)).toHaveAccessibleName(/^entry 15 /);
   await expect(cluster.entries("n2").last()).toHaveText("1ISR");
 

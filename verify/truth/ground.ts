@@ -1,4 +1,4 @@
-/** What is true in a run. It reads the nodes, the network and the raw events, and nothing from `core/view`. */
+/** The ground truth of a run, from the nodes, the network and the raw events, and never from `core/view`. */
 import { formatSeconds } from "../../core/base/format.ts";
 import type { Index } from "../../core/base/ids.ts";
 import { nodeOfMember } from "../../core/broker/consensus/memberId.ts";

@@ -1,4 +1,4 @@
-/** What a visitor does in a random run. No move reads the view, so a change of wording changes no run. */
+/** A visitor's moves in a random run. No move reads the view, so a change of wording changes no run. */
 import { READ_MODES } from "../../core/broker/consensus/metadataRead.ts";
 import { OWN_CLIENT_ID } from "../../core/sim/client/requests/exchange.ts";
 import type { FaultSpec } from "../../core/sim/client/requests/faultSpec.ts";

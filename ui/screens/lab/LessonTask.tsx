@@ -10,7 +10,7 @@ import { Steps } from "../lesson/Steps.tsx";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 
-/** The first visit has only questions, which make no sense without its scenes. */
+/** The first visit has only questions, which depend on its scenes. */
 export const hasTask = (lesson: PageState["lesson"]): boolean =>
   lesson !== null && (lesson.title !== "" || lesson.exercise !== null);
 

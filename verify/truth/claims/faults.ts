@@ -16,7 +16,7 @@ const isBetween = (link: { from: number; to: number }, a: number, b: number): bo
   areSame([link.from, link.to], [a, b]);
 
 export const FAULT_CLAIMS: readonly Claim[] = [
-  // What the user did.
+  // The user's actions.
   record(
     "(?:[Yy]ou|scenario|and) powered off <N>",
     (g, node) => g.did("kill", { node }) || g.did("wipeDisk", { node }) || g.did("powerCut"),
@@ -135,7 +135,7 @@ export const FAULT_CLAIMS: readonly Claim[] = [
     (g, from, to) => !g.passes(to, from),
   ),
 
-  // Who can reach whom.
+  // Reachability.
   state("<L>(?: is| are)? (?:unreachable|partly reachable)", (g, nodes) =>
     nodes.every((n) => isApart(g, n)),
   ),
