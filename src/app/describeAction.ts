@@ -9,9 +9,14 @@ interface MessagesInFlight {
 }
 
 /** The text of the undo toast; null for a read-only action. */
-export function describeAction(action: Action, { flights }: MessagesInFlight): string | null {
-  return describe(action, (message) => {
+export function describeAction(
+  action: Action,
+  { flights }: MessagesInFlight,
+  isPlain = false,
+): string | null {
+  const messageName = (message: number): string => {
     const flight = flights.find(({ id }) => id === message);
     return flight === undefined ? "message" : flightLabel(flight);
-  });
+  };
+  return describe(action, messageName, isPlain);
 }

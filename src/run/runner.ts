@@ -336,8 +336,7 @@ function undoToast(before: BranchFrame, after: BranchFrame, world: WorldView): T
   const isAdded = after.name === before.name && actions.length === before.run.actions.length + 1;
   // In Manual mode, every step is an action, and the board has its own Undo.
   if (action === undefined || !isAdded || world.raft.followed?.isManual) return null;
-  const isPlainRecord = action.kind === "produce" && world.raft.followed?.isPlain;
-  const text = isPlainRecord ? "You sent a record." : describeAction(action, world);
+  const text = describeAction(action, world, world.raft.followed?.isPlain);
   return text === null ? null : toast(text, "", true);
 }
 

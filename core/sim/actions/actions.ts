@@ -138,10 +138,14 @@ function targetName(action: ActionBody): RichText {
   return "node" in action && action.node != null ? nodeList([action.node]) : [];
 }
 
-/** Describes the action to the user in one sentence. Returns null for a read-only action. */
-export function describeAction(action: ActionBody, messageName: MessageName): string | null {
+/** Describes the action in one sentence, without Kafka's words if `isPlain`. Returns null for a read-only action. */
+export function describeAction(
+  action: ActionBody,
+  messageName: MessageName,
+  isPlain = false,
+): string | null {
   const target = "message" in action ? { name: say`${messageName(action.message)}` } : {};
-  const { sentence } = actionDescription(action, target);
+  const { sentence } = actionDescription(action, { ...target, isPlain });
   return sentence && plainText(sentence);
 }
 
