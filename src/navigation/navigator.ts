@@ -1,13 +1,6 @@
 import { waitFor } from "xstate";
 import type { ProblemState } from "../../ui/page.ts";
-import {
-  classListOf,
-  isInLab,
-  isOnProjector,
-  isOnStage,
-  isRecording,
-  showsRun,
-} from "../../ui/route.ts";
+import { isInLab, isOnProjector, isOnStage, showsRun } from "../../ui/route.ts";
 import type { Destination, Route } from "../../ui/route.ts";
 import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
 import { readHome, showTheme, storeHome } from "../app/settings.ts";
@@ -21,39 +14,29 @@ import type { Runner } from "../run/runner.ts";
 import { remember } from "../session/remember.ts";
 import { parseAddress } from "../share/address.ts";
 import { defaultOpening } from "../share/opening.ts";
-import { currentAddress, currentEntry, newId, writeEntry, writeTitle } from "./history.ts";
+import { currentEntry, newId, writeEntry } from "./history.ts";
 import type { Entry, Move } from "./history.ts";
 import { load } from "./load.ts";
 import type { Loaded, PageRequest } from "./load.ts";
-import { readNote, runKey, storeNote, withLatestActions } from "./notes.ts";
-import {
-  addressInView,
-  formatRoute,
-  parseRoute,
-  requestTitle,
-  routeOfRun,
-  titleOf,
-} from "./route.ts";
+import { readNote, runKey, withLatestActions } from "./notes.ts";
+import { addressInView, parseRoute, requestTitle, routeOfRun } from "./route.ts";
 import type { ScreenRequest } from "./route.ts";
+import { ScreenHistory } from "./screenHistory.ts";
+import { wayBack } from "./wayBack.ts";
 
-/** Owns the screen. Clicks, Back, Forward and Reload all arrive here. */
+/** Chooses the screen and the run for a click, Back, Forward or Reload. `ScreenHistory` makes the change. */
 export class Navigator {
   readonly #store: PageStore;
   readonly #runner: Runner;
-  /** The history entry that is on screen, which differs from the browser's while Back or Forward is loading. */
-  #entryId = "";
+  readonly #history: ScreenHistory;
   /** By run ID, with the most recently opened last. */
   readonly #runs = new Map<string, OpenRun>();
-  /** By entry ID. */
-  readonly #nodeRuns = new Map<string, Route>();
-  /** The lessons of the class link that the user last followed. */
-  #classList: readonly string[] | null = null;
   #reopen = (): void => this.#openRun({ opening: defaultOpening() }, "", "replace");
 
   constructor(store: PageStore, runner: Runner) {
     this.#store = store;
     this.#runner = runner;
-    addEventListener("pagehide", () => this.#noteScreen());
+    this.#history = new ScreenHistory(store, runner);
   }
 
   /** Shows the browser's current entry, and resolves once its run, if any, has been sent to the worker. */
@@ -61,27 +44,20 @@ export class Navigator {
     const { search, hash } = parseAddress(location);
     const entry = currentEntry();
     writeEntry("replace", entry, search + hash);
-    const route = this.#nodeRuns.get(entry?.id ?? "");
+    const nodeRun = this.#history.nodeRunOf(entry?.id ?? "");
     const run = this.#runs.get(entry?.run ?? "");
-    const isOpen = run !== undefined && run === this.#runner.usableRun;
-    const isOtherSlide =
-      run?.slide !== undefined &&
-      !(isOpen && runKey(run.id, search) === runKey(run.id, run.address));
-    if (route !== undefined) this.#show(route, "replace");
-    else if (
-      run === undefined ||
-      run.lesson !== undefined ||
-      isOtherSlide ||
-      (run.live !== undefined && !isOpen)
-    ) {
+    const way = wayBack({ nodeRun, run, isOpen: run === this.#runner.usableRun }, search);
+    if (way.kind === "showNodeRun") return this.#show(way.route, "replace");
+    if (way.kind === "revisitRun") this.#revisit(way.run, search, "replace");
+    else if (way.kind === "replayRun")
+      this.#openRun(asLeft(way.run), search, "replace", way.run.id);
+    else {
       const address = withLatestActions(entry?.run ?? "", search + hash);
       // The Lab never leaves its entry with the bare URL.
       this.open(parseRoute(address, entry === null ? readHome() : "lesson"), "replace");
-    } else if (isOpen) this.#revisit(run, search, "replace");
-    else this.#openRun(asLeft(run), search, "replace", run.id);
+    }
     await waitFor(this.#runner.lifecycle, (state) => state.matches({ request: "idle" }));
-    const file =
-      route === undefined && entry?.id === this.#entryId ? readNote("file", entry.id) : null;
+    const file = entry?.id === this.#history.entryId ? readNote("file", entry.id) : null;
     if (file === null) return;
     const detail = "A reload cannot read your file. Drop it on this page again.";
     this.#store.change({ problem: { title: `${file} is no longer open.`, detail } });
@@ -95,11 +71,7 @@ export class Navigator {
     if (move === "replace") {
       // A screen that is still rendered may report a change after it was left.
       if (to.screen !== state.route.screen) return;
-      const route = { ...state.route, ...to };
-      const isOtherLayout = isOnProjector({ route }) !== isOnProjector(state);
-      this.#store.change({ route, ...(isOtherLayout && { arrival: { isNew: false } }) });
-      this.record("replace");
-      return this.#store.flush();
+      return this.#history.adjust({ ...state.route, ...to });
     }
     if (
       to.screen === "lab" &&
@@ -108,7 +80,8 @@ export class Navigator {
     )
       return this.#show(to, move);
     if (to.screen === "lab") return this.#enterLab();
-    if (to.screen === "index") return this.#show({ classList: this.#classList, ...to }, move);
+    if (to.screen === "index")
+      return this.#show({ classList: this.#history.classList, ...to }, move);
     if (to.screen === "lesson") storeHome("lesson");
     this.#show(to, move, () => selector.revisit(""));
   }
@@ -123,21 +96,17 @@ export class Navigator {
       );
     }
     // The first screen downloads together with its run.
-    if (this.#entryId === "" && request.kind === "openLesson")
+    if (this.#history.phase === "starting" && request.kind === "openLesson")
       this.#store.change({ route: { screen: "lesson" } });
-    if (this.#entryId !== "") this.#store.change({ loading: requestTitle(request) });
-    this.#runner.lifecycle.send({
-      type: "request",
-      load: async (signal) => {
-        const loaded = await load(request, this.#runner.liveHost).catch(() => null);
-        const retry = (): void => this.open(request, move);
-        if (loaded === null) return () => this.#stay(downloadFailed(retry), request, move);
-        if (!loaded.ok) return () => this.#reject(loaded.problem, request, move);
-        const { value } = loaded;
-        if ("screen" in value) return () => this.#show(value, move);
-        if (signal.aborted) value.live?.close();
-        return () => this.#showLoaded(value, request, move);
-      },
+    this.#history.load(requestTitle(request), async (signal) => {
+      const loaded = await load(request, this.#runner.liveHost).catch(() => null);
+      const retry = (): void => this.open(request, move);
+      if (loaded === null) return () => this.#stay(downloadFailed(retry), request, move);
+      if (!loaded.ok) return () => this.#reject(loaded.problem, request, move);
+      const { value } = loaded;
+      if ("screen" in value) return () => this.#show(value, move);
+      if (signal.aborted) value.live?.close();
+      return () => this.#showLoaded(value, request, move);
     });
   }
 
@@ -148,27 +117,7 @@ export class Navigator {
 
   /** Writes the screen's URL and title. Call after any change that they describe. */
   record(move: Move): void {
-    // The browser's entry belongs to another screen while that loads, and after it has failed to load.
-    const isCurrent = currentEntry()?.id === this.#entryId;
-    if (isCurrent || (move === "push" && this.#store.pending().loading === null)) this.#write(move);
-  }
-
-  #write(move: Move): void {
-    const state = this.#store.pending();
-    const address = formatRoute(state, this.#runner.run);
-    const current = currentEntry();
-    if (address === null) return;
-    const run = showsRun(state) ? this.#runner.run : null;
-    const runId = run?.id ?? null;
-    const isSame = address === currentAddress() && runId === current?.run && !isRecording(state);
-    // An embedded page shares its history with the page around it.
-    const isNew = move === "push" && !isSame && (run === null || state.embed === null);
-    this.#entryId = isNew ? newId() : (current?.id ?? newId());
-    writeEntry(isNew ? "push" : "replace", { id: this.#entryId, run: runId }, address);
-    // While a lesson moves to another step, the time is still that of the previous one.
-    if (run?.frame && state.lesson?.wait !== "simulating")
-      storeNote("run", runKey(run.id, address), { address, atUs: run.frame.nowUs });
-    writeTitle(titleOf(state));
+    this.#history.record(move);
   }
 
   /** Shows the open run in the Lab if it belongs there, and otherwise the Lab's last run or the default one. */
@@ -244,56 +193,25 @@ export class Navigator {
   /** `search` is null unless the run comes from a URL. */
   #openRun(loaded: Loaded, search: string | null, move: Move, id: string = newId()): void {
     this.#reopen = () => this.#openRun(loaded, search, "replace", id);
-    this.#leave(move);
     const route = routeOfRun(loaded, search ?? "");
     const by = move === "push" ? "press" : "url";
-    remember(this.#runs, id, this.#runner.open(id, loaded, { route, search, by }));
-    this.#arrive(move, true);
+    this.#history.change(move, true, () =>
+      remember(this.#runs, id, this.#runner.open(id, loaded, { route, search, by })),
+    );
   }
 
   /** Changes only the screen. `prepare` runs once the route is set, and before it is recorded. */
   #show(route: Route, move: Move, prepare?: () => void): void {
-    this.#leave(move);
     const before = this.#store.pending();
     const isOther =
       route.screen !== before.route.screen ||
       !showsRun({ route }) ||
       isOnStage({ route }) !== isOnStage(before);
-    this.#runner.setShown(showsRun({ route }));
-    this.#store.change({ route, ...(isOther && NOTHING_FLOATS) });
-    prepare?.();
-    this.#arrive(move, isOther);
-  }
-
-  /** Stores what Back needs to find the current screen as it is. */
-  #leave(move: Move): void {
-    if (move === "push") this.record("replace");
-    this.#runner.lifecycle.send({ type: "cancel" });
-    this.#noteScreen();
-  }
-
-  #noteScreen(): void {
-    const { route } = this.#store.pending();
-    if (route.screen === "index") {
-      // On a phone the window scrolls, and otherwise the list.
-      const scrollTop = (document.querySelector("main")?.scrollTop ?? 0) + scrollY;
-      storeNote("scrollTop", this.#entryId, scrollTop);
-    } else if (route.screen === "nodeRun") {
-      remember(this.#nodeRuns, this.#entryId, route);
-      if (!/[?&]file=/.test(route.address)) storeNote("file", this.#entryId, route.name);
-    }
-  }
-
-  #arrive(move: Move, isOtherScreen: boolean): void {
-    const state = this.#store.pending();
-    const { lesson } = this.#runner.run ?? {};
-    if (state.route.screen === "index") this.#classList = classListOf(state);
-    else if (showsRun(state) && lesson !== undefined) this.#classList = lesson.classList;
-    const arrival =
-      isOtherScreen && this.#entryId !== "" ? { isNew: move === "push" } : state.arrival;
-    this.#store.change({ arrival, loading: null });
-    this.#write(move);
-    this.#store.flush();
+    this.#history.change(move, isOther, () => {
+      this.#runner.setShown(showsRun({ route }));
+      this.#store.change({ route, ...(isOther && NOTHING_FLOATS) });
+      prepare?.();
+    });
   }
 
   #reject(problem: ProblemState, request: PageRequest, move: Move): void {
@@ -307,15 +225,13 @@ export class Navigator {
 
   /** Keeps the current screen or, if there is none, opens the default scenario. */
   #stay(problem: ProblemState, request: PageRequest, move: Move): void {
-    if (this.#entryId === "") {
+    if (this.#history.phase === "starting") {
       const opening = defaultOpening();
       // With the file's URL, a reload tries the file again.
       const address = request.kind === "openServedFile" ? request.search : opening.address;
       this.#openRun({ opening: { ...opening, address } }, null, move);
     }
-    // An entry that has opened before keeps its URL, which may hold the user's actions.
-    if (currentEntry() === null) this.#write("replace");
-    this.#store.change({ problem, loading: null });
+    this.#history.stay(problem);
   }
 }
 

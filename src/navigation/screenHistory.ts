@@ -1,0 +1,141 @@
+import type { ProblemState } from "../../ui/page.ts";
+import { classListOf, isOnProjector, isRecording, showsRun } from "../../ui/route.ts";
+import type { Route } from "../../ui/route.ts";
+import type { PageStore } from "../app/store.ts";
+import type { Load } from "../machines/opening.ts";
+import type { Runner } from "../run/runner.ts";
+import { remember } from "../session/remember.ts";
+import { currentAddress, currentEntry, newId, writeEntry, writeTitle } from "./history.ts";
+import type { Move } from "./history.ts";
+import { runKey, storeNote } from "./notes.ts";
+import { formatRoute, titleOf } from "./route.ts";
+
+/** How the screen relates to the browser's current entry. */
+type Phase =
+  /** The first screen is loading. */
+  | "starting"
+  /** The entry is the screen's own, even if a click is loading another screen. */
+  | "showing"
+  /** Back, Forward or a pasted link has moved to another entry, and a screen is loading. */
+  | "following"
+  /** The other entry has failed to load, so the previous screen stays. */
+  | "stranded";
+
+/** Keeps the screen and its history entry in step. Each public method is a whole transition, so callers need no order. */
+export class ScreenHistory {
+  readonly #store: PageStore;
+  readonly #runner: Runner;
+  #entryId: string | null = null;
+  /** By entry ID. */
+  readonly #nodeRuns = new Map<string, Route>();
+  #classList: readonly string[] | null = null;
+
+  constructor(store: PageStore, runner: Runner) {
+    this.#store = store;
+    this.#runner = runner;
+    addEventListener("pagehide", () => this.#noteScreen());
+  }
+
+  /** Derived instead of stored, because the browser changes its entry before it tells the page. */
+  get phase(): Phase {
+    if (this.#entryId === null) return "starting";
+    if (this.#entryId === currentEntry()?.id) return "showing";
+    return this.#store.pending().loading === null ? "stranded" : "following";
+  }
+
+  /** The entry that is on screen. */
+  get entryId(): string | null {
+    return this.#entryId;
+  }
+
+  /** The lessons of the class link that the user last followed. */
+  get classList(): readonly string[] | null {
+    return this.#classList;
+  }
+
+  nodeRunOf(entryId: string): Route | undefined {
+    return this.#nodeRuns.get(entryId);
+  }
+
+  /** Keeps the current screen while another loads. The result of `load` ends with `change` or `stay`. */
+  load(title: string, load: Load): void {
+    if (this.phase !== "starting") this.#store.change({ loading: title });
+    this.#runner.lifecycle.send({ type: "request", load });
+  }
+
+  /** Replaces the screen with the one that `show` puts in the store. */
+  change(move: Move, isOtherScreen: boolean, show: () => void): void {
+    // The old entry needs the old screen's state, and a late load must not replace the new screen.
+    if (move === "push") this.record("replace");
+    this.#runner.lifecycle.send({ type: "cancel" });
+    this.#noteScreen();
+
+    show();
+
+    const state = this.#store.pending();
+    const { lesson } = this.#runner.run ?? {};
+    if (state.route.screen === "index") this.#classList = classListOf(state);
+    else if (showsRun(state) && lesson !== undefined) this.#classList = lesson.classList;
+    const isArrival = isOtherScreen && this.phase !== "starting";
+    this.#store.change({
+      arrival: isArrival ? { isNew: move === "push" } : state.arrival,
+      loading: null,
+    });
+    // Subscribers may call `record`, so they run only once the new entry exists.
+    this.#write(move);
+    this.#store.flush();
+  }
+
+  /** Changes a detail of the current screen, such as a slider, within its entry. */
+  adjust(route: Route): void {
+    const isOtherLayout = isOnProjector({ route }) !== isOnProjector(this.#store.pending());
+    this.#store.change({ route, ...(isOtherLayout && { arrival: { isNew: false } }) });
+    this.record("replace");
+    this.#store.flush();
+  }
+
+  /** Keeps the current screen after another has failed to load. */
+  stay(problem: ProblemState): void {
+    // An entry that has opened before keeps its URL, which may hold the user's actions.
+    if (currentEntry() === null) this.#write("replace");
+    this.#store.change({ problem, loading: null });
+  }
+
+  /** Writes the screen's URL and title, but never over another screen's entry. */
+  record(move: Move): void {
+    const { phase } = this;
+    if (phase === "showing" || (move === "push" && phase !== "following")) this.#write(move);
+  }
+
+  #write(move: Move): void {
+    const state = this.#store.pending();
+    const address = formatRoute(state, this.#runner.run);
+    const current = currentEntry();
+    if (address === null) return;
+    const run = showsRun(state) ? this.#runner.run : null;
+    const runId = run?.id ?? null;
+    const isSame = address === currentAddress() && runId === current?.run && !isRecording(state);
+    // An embedded page shares its history with the page around it.
+    const isNew = move === "push" && !isSame && (run === null || state.embed === null);
+    this.#entryId = isNew ? newId() : (current?.id ?? newId());
+    writeEntry(isNew ? "push" : "replace", { id: this.#entryId, run: runId }, address);
+    // While a lesson moves to another step, the time is still that of the previous one.
+    if (run?.frame && state.lesson?.wait !== "simulating")
+      storeNote("run", runKey(run.id, address), { address, atUs: run.frame.nowUs });
+    writeTitle(titleOf(state));
+  }
+
+  /** Stores what Back needs to find the current screen as it is. */
+  #noteScreen(): void {
+    const { route } = this.#store.pending();
+    if (this.#entryId === null) return;
+    if (route.screen === "index") {
+      // On a phone the window scrolls, and otherwise the list.
+      const scrollTop = (document.querySelector("main")?.scrollTop ?? 0) + scrollY;
+      storeNote("scrollTop", this.#entryId, scrollTop);
+    } else if (route.screen === "nodeRun") {
+      remember(this.#nodeRuns, this.#entryId, route);
+      if (!/[?&]file=/.test(route.address)) storeNote("file", this.#entryId, route.name);
+    }
+  }
+}
