@@ -11,7 +11,7 @@ test("a torn write is truncated on restart, and the node catches up", async ({ c
 
   await expect(cluster.node(follower)).toHaveAccessibleName(/ without power /);
   await expect(cluster.diskRecords().last()).toHaveAccessibleName(/^torn record \d+/);
-  await expect(cluster.disk()).toContainText("A restart will truncate it.");
+  await expect(cluster.disk()).toContainText("Recovery truncates a torn tail.");
 
   await cluster.restart(follower);
   await expect(cluster.disk()).toContainText(/truncated a torn tail of \d+ byte/);
@@ -62,7 +62,7 @@ test("a flipped bit is detected on restart, and the node can be repaired", async
     .disk()
     .getByRole("button", { name: /^Flip a bit of byte / })
     .click();
-  await expect(cluster.disk()).toContainText(`${follower} will not notice`);
+  await expect(cluster.disk()).toContainText(`${follower} has not noticed`);
 
   await cluster.kill(follower);
   await expect(cluster.node(follower)).toHaveAccessibleName(/ without power /);

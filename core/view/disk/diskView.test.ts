@@ -322,7 +322,7 @@ describe("the disk's status note", () => {
     disk.process = { state: "crashed" };
     const where = `(segment 1, byte ${positions.at(-1)})`;
     expect(disk.see(torn).note).toEqual({
-      text: `A torn tail of 9 bytes ${where}: its header is incomplete. A restart will truncate it.`,
+      text: `A torn tail of 9 bytes ${where}: its header is incomplete. Recovery truncates a torn tail.`,
       tone: "warn",
     });
     disk.process = { state: "running" };
@@ -342,13 +342,11 @@ describe("the disk's status note", () => {
     const disk = new Disk();
     expect(disk.see(file(flipped)).note.text).toBe(
       `Record 3 (segment 1, byte ${positions[2]}): its payload checksum does not match. ` +
-        "n2 will not notice until it restarts.",
+        "n2 has not noticed. A node verifies its log when it starts.",
     );
     const damage = { sentence: "Segment 1, record 3: its checksum is wrong.", wal: null };
     disk.process = { state: "crashed", remains: { damage } as ProcessSource["remains"] };
-    expect(disk.see(file(flipped)).note.text).toBe(
-      `The next start will detect corruption. ${damage.sentence}`,
-    );
+    expect(disk.see(file(flipped)).note.text).toBe(`The disk is corrupt. ${damage.sentence}`);
     disk.process = { state: "stopped", broker: { damage } as ProcessSource["broker"] };
     expect(disk.see(file(flipped)).note).toEqual({ text: damage.sentence, tone: "bad" });
   });

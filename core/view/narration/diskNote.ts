@@ -26,7 +26,7 @@ export function diskNote(
   );
 }
 
-/** Describes corruption that the node has detected, or will detect on its next start. */
+/** Describes corruption, whether or not the node has detected it. */
 function damageNote(
   { broker, remains, state }: ProcessSource,
   disk: Omit<DiskView, "note">,
@@ -35,19 +35,19 @@ function damageNote(
   const found = broker?.damage ?? null;
   if (found !== null) return bad(found.sentence);
   const waiting = remains?.damage ?? null;
-  if (waiting !== null) return bad(`The next start will detect corruption. ${waiting.sentence}`);
+  if (waiting !== null) return bad(`The disk is corrupt. ${waiting.sentence}`);
   const { unreadable } = disk;
   if (unreadable === null) return null;
   const { kind, sequence, position, sizeBytes, text, segment } = unreadable;
   const where = `segment ${segment}, byte ${position}`;
   if (kind === "damaged") {
     return bad(
-      `Record ${sequence} (${where}): ${text}. ${disk.node} will not notice until it restarts.`,
+      `Record ${sequence} (${where}): ${text}. ${disk.node} has not noticed. A node verifies its log when it starts.`,
     );
   }
   const size = count(sizeBytes, "byte", "bytes");
   if (state !== "running") {
-    return warn(`A torn tail of ${size} (${where}): ${text}. A restart will truncate it.`);
+    return warn(`A torn tail of ${size} (${where}): ${text}. Recovery truncates a torn tail.`);
   }
   if (recovered !== null && recovered.cutBytes > 0) {
     return warn(
@@ -60,7 +60,7 @@ function damageNote(
     );
   }
   return warn(
-    `Record ${sequence} (${where}): ${text}. It is the last record, so a restart will truncate it.`,
+    `Record ${sequence} (${where}): ${text}. It looks like a torn tail, which recovery truncates.`,
   );
 }
 

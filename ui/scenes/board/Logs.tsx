@@ -286,7 +286,7 @@ function Entries({
   const isNamed = useView(({ world }) => world?.raft.followed !== undefined);
   if (to < from) {
     if (row.tornIndex !== from) return <span />;
-    const label = `entry ${from} is torn and will be truncated on restart`;
+    const label = `entry ${from} is torn; recovery truncates a torn tail`;
     return (
       <Tile look="lost" hue={row.tornTerm} role="img" aria-label={label} title={label} {...brush}>
         {row.tornTerm}
