@@ -181,6 +181,18 @@ export class EventContext {
     return this.partitions.get(partitionName(topic, partition));
   }
 
+  /** The nodes that leave or, if none does, join a partition's ISR when it becomes `isr`. */
+  isrChange(change: TopicPartition & { readonly isr: readonly number[] }): {
+    readonly verb: "left" | "joined";
+    readonly nodes: readonly number[];
+  } {
+    const before = this.partitionOf(change)?.isr ?? [];
+    const left = before.filter((node) => !change.isr.includes(node));
+    return left.length > 0
+      ? { verb: "left", nodes: left }
+      : { verb: "joined", nodes: change.isr.filter((node) => !before.includes(node)) };
+  }
+
   /** The configuration by which a node counts votes and acks. */
   configurationOf(node: number): Configuration {
     return this.#configurations.get(node) ?? this.members;

@@ -295,26 +295,18 @@ const isrOf = (partition: PartitionContext | undefined): RichText =>
   partition === undefined ? [] : say` ${nodeSet(partition.isr)}`;
 
 function isrChanged(command: Of<"updateIsr">, context: EventContext): EventDraft {
-  const before = context.partitionOf(command)?.isr ?? [];
-  const left = before.filter((node) => !command.isr.some((member) => member === node));
-  const came = command.isr.filter((node) => !before.includes(node));
-  const now = say`The ISR is now ${nodeSet(command.isr)}.`;
-  const isFenced = left.some((node) => context.node(node).isFenced);
-  const reason =
-    context.isrReason(command.topic, command.partition, command.isr) ??
-    (isFenced ? "its session expired, so the controller removed it" : null);
-  if (left.length > 0) {
-    return draft(
-      2,
-      "warn",
-      say`${nodeList(left)} left the ISR of ${partitionNoun(command)}.`,
-      say`${asSentence(reason ?? "it lagged behind the partition leader for too long")} ${now}`,
-    );
-  }
+  const { nodes, verb } = context.isrChange(command);
+  const usualReason =
+    verb === "joined"
+      ? "it has caught up with the partition leader"
+      : nodes.some((node) => context.node(node).isFenced)
+        ? "its session expired, so the controller removed it"
+        : "it lagged behind the partition leader for too long";
+  const reason = context.isrReason(command.topic, command.partition, command.isr) ?? usualReason;
   return draft(
     2,
-    "ok",
-    say`${nodeList(came)} joined the ISR of ${partitionNoun(command)}.`,
-    say`${asSentence(reason ?? "it has caught up with the partition leader")} ${now}`,
+    verb === "left" ? "warn" : "ok",
+    say`${nodeList(nodes)} ${verb} the ISR of ${partitionNoun(command)}.`,
+    say`${asSentence(reason)} The ISR is now ${nodeSet(command.isr)}.`,
   );
 }

@@ -21,11 +21,7 @@ export function foldOf(command: MetadataCommand, context: EventContext): Fold | 
     case "completeReassignment":
       return fold(partitionNoun(command), "have moved");
     case "updateIsr": {
-      const before = context.partitionOf(command)?.isr ?? [];
-      const after: readonly number[] = command.isr;
-      const left = before.filter((node) => !after.includes(node));
-      const nodes = left.length > 0 ? left : after.filter((node) => !before.includes(node));
-      const verb = left.length > 0 ? "left" : "joined";
+      const { nodes, verb } = context.isrChange(command);
       return {
         key: `${nodes.join()} ${verb}`,
         partition: partitionNoun(command),
