@@ -86,6 +86,21 @@ export class Oracle {
     );
   }
 
+  /** When the node of a step last stopped being a follower, if that step is a round of its campaigns since. */
+  campaignStartUs({ eventId, source }: ExplanationStep): number | null {
+    const { node, event } = this.#events[eventId - 1] ?? {};
+    if (source !== event?.kind || event.kind !== "roleChanged" || event.to === "follower")
+      return null;
+    return this.#events.findLast(
+      (one, at) =>
+        at < eventId &&
+        one.node === node &&
+        one.event.kind === "roleChanged" &&
+        one.event.group === event.group &&
+        one.event.from === "follower",
+    )!.atUs;
+  }
+
   /**
    * Whether a fault was in force shortly before one of these times, and had by then stopped one of these nodes
    * or disturbed a message between two of them.
@@ -205,21 +220,17 @@ export function* judge(answer: Explanation, oracle: Oracle): Generator<string> {
     if (step.atUs > (steps[at + 1] ?? question).atUs) yield `${name} is out of order`;
     if (!oracle.has(step)) yield `${name} did not happen`;
     if (step.kind === "fault") {
-      const effects = [
-        ...events.filter(({ atUs }) => atUs >= step.atUs),
+      const effectsUs = [
+        // A node repeats its campaign until there is a leader, so the fault behind the first one caused them all.
+        ...events
+          .flatMap((one) => [one.atUs, oracle.campaignStartUs(one) ?? one.atUs])
+          .filter((atUs) => atUs >= step.atUs),
         // A fault after the election keeps a deposed leader from learning of its successor.
         ...(hasNoOutcome || events.length === 0 || (fact === "leader" && step.atUs > outcome!.atUs)
-          ? [question]
+          ? [question.atUs]
           : []),
       ];
-      if (
-        !oracle.hasBlocked(
-          step,
-          lanes,
-          effects.map(({ atUs }) => atUs),
-        )
-      )
-        yield `${name} blocked nothing`;
+      if (!oracle.hasBlocked(step, lanes, effectsUs)) yield `${name} blocked nothing`;
     } else if (!oracle.leadsTo(step, outcome!)) {
       // Without an outcome, the steps are the request or entry itself and its effects so far. The same holds for a failed campaign.
       const isOwn =

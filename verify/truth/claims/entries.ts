@@ -279,10 +279,15 @@ export const ENTRY_CLAIMS: readonly Claim[] = [
     ),
   ),
   record("^<N> has left;.* the majority stays the same", (g, n) => {
-    const before = g.find(ANY_NODE, "membershipChanged", (one) =>
-      has([...one.voters, ...one.learners], n),
-    );
-    return has(before.at(-1)?.event.learners ?? [], n);
+    const all = g.find(ANY_NODE, "membershipChanged");
+    const isMember = ({ event }: (typeof all)[number]): boolean =>
+      has([...event.voters, ...event.learners], n);
+    // A restarted node applies old configurations again, so each node's are compared with its own.
+    const beforeRemoval = all.findLast((one, at) => {
+      const next = all.slice(at + 1).find(({ node }) => node === one.node);
+      return isMember(one) && next !== undefined && !isMember(next);
+    });
+    return has(beforeRemoval?.event.learners ?? [], n);
   }),
   record("The voters are now <L>", (g, nodes) =>
     g.had(ANY_NODE, "membershipChanged", ({ voters }) => areSame(voters, nodes)),
