@@ -106,6 +106,7 @@ const bundleChecks = (): Plugin[] => [
   forbidFolder("verify"),
   forbidFolder("core/view/narration/suggestions"),
   forbidFolder("core/sim/audits", "workerExtras"),
+  forbidFolder("core/view/why", "workerWhy"),
 ];
 
 /** Suppresses the performance hints that the bundler prints on slow machines. */

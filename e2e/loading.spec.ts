@@ -1,4 +1,4 @@
-import type { Page } from "@playwright/test";
+import type { Page, Route } from "@playwright/test";
 import { Cluster, expect, test } from "./cluster.ts";
 import { runInPalette } from "./input.ts";
 
@@ -176,4 +176,48 @@ test("reopening the scorecard retries its download", async ({ page }) => {
   await runInPalette(page, "Scorecard: run the planned tests");
   await expect(sheet).toContainText(/passed: \d+ assertion/);
   await expect(sheet.getByRole("alert")).toHaveCount(0);
+});
+
+const WHY = "**/assets/workerWhy-*";
+const WHY_LEADER = "?seed=1042&paused=1&select=why:leader@9000000";
+
+test("“Why?” that fails to download offers a retry, and the run is kept", async ({ page }) => {
+  await page.route(WHY, (route) => route.abort());
+  const cluster = new Cluster(page);
+  await cluster.open(WHY_LEADER);
+  await expect(
+    page.getByText("The code that traces causes could not be downloaded."),
+  ).toBeVisible();
+  await cluster.kill("n3");
+  await retry(page);
+  await expect(page.getByRole("heading", { name: "Why is n2 the Raft leader?" })).toBeVisible();
+  await expect(cluster.node("n3")).toHaveAccessibleName(/without power/);
+});
+
+test("the run plays and takes actions while “Why?” downloads", async ({ page }) => {
+  const held: Route[] = [];
+  await page.route(WHY, (route) => void held.push(route));
+  const cluster = new Cluster(page);
+  await cluster.open(WHY_LEADER);
+  await expect.poll(() => held.length).toBe(1);
+  await cluster.kill("n3");
+  await page.getByRole("button", { name: "Play", exact: true }).click();
+  await expect.poll(() => cluster.endSeconds()).toBeGreaterThan(9.1);
+  await expect(page.getByText("Tracing the causes…")).toBeVisible();
+  await held[0]!.continue();
+  await expect(page.getByRole("heading", { name: "Why is n2 the Raft leader?" })).toBeVisible();
+});
+
+test("a lesson reaches its result without “Why?”, and its button gets a title with the retry", async ({
+  page,
+}) => {
+  await page.route(WHY, (route) => route.abort());
+  await page.goto("/");
+  await page.getByRole("radio", { name: "n2", exact: true }).click();
+  await page.getByRole("button", { name: "Why?", exact: true }).click({ timeout: 30_000 });
+  await expect(page.getByRole("dialog").getByRole("alert")).toContainText("Could not load");
+  await retry(page);
+  await expect(page.getByRole("dialog", { name: "Why is n2 the Raft leader?" })).toBeVisible();
+  await page.keyboard.press("Escape");
+  await expect(page.getByRole("button", { name: "Why is n2 the Raft leader?" })).toBeVisible();
 });

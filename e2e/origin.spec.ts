@@ -33,6 +33,17 @@ test("the page works offline after the first visit", async ({ cluster, page }) =
   await expect(page.getByRole("dialog", { name: "Commands" })).toBeVisible();
 });
 
+test("“Why?” works offline after a first visit that never asked it", async ({ cluster, page }) => {
+  await cluster.open();
+  await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
+  // The browser's own cache must not stand in for that of the service worker.
+  await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
+  await page.context().setOffline(true);
+  expect((await cluster.why("leader")).steps).not.toEqual([]);
+  await cluster.open("?seed=1042&paused=1&select=why:leader@9000000");
+  await expect(page.getByRole("heading", { name: "Why is n2 the Raft leader?" })).toBeVisible();
+});
+
 test("the Content Security Policy allows nothing unsafe and is never violated", async ({
   cluster,
   page,

@@ -7,6 +7,7 @@ import type { CreateWorld } from "./session/createWorld.ts";
 export { readNodeRun } from "@chronik/core/sim/program";
 export { reportOf } from "@chronik/core/sim/report";
 export { playStory } from "@chronik/core/sim/stories";
+export { ObservedViews } from "./live/observedViews.ts";
 
 /** The checks of a run must not depend on whether an earlier run has caused this download. */
 export const createWorld: CreateWorld = (run, hooks) =>

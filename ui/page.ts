@@ -17,6 +17,13 @@ import type { Destination, Route } from "./route.ts";
 import type { LessonIntent, LessonProgress, LessonState } from "./screens/lesson/lesson.ts";
 import type { StageMove, StageState } from "./screens/lesson/projector/stage.ts";
 
+export type LoadFailure = "unreachable" | "new release" | "unknown";
+
+export interface PageExplanation extends Explanation {
+  /** Set if there is no answer because "Why?" could not be downloaded. */
+  readonly failure?: LoadFailure;
+}
+
 /**
  * Everything that the page shows. `src` provides it; `ui` reads it through `useView` and dispatches intents.
  * Nothing else passes between the two.
@@ -45,7 +52,7 @@ export interface PageState {
   /** The selections that the current one was opened on top of. Escape returns to the last. */
   readonly selectionsBelow: readonly Selection[];
   /** The answer to the selected question; null until the worker has computed it. */
-  readonly explanation: Explanation | null;
+  readonly explanation: PageExplanation | null;
   /** The selected message; null until the worker has described it. */
   readonly message: MessageView | "missing" | null;
   /** The partition whose Raft group the page follows; null for the metadata group. */

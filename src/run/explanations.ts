@@ -1,6 +1,8 @@
 import type { Explanation, Question } from "@chronik/core/view";
+import type { PageExplanation } from "../../ui/page.ts";
+import { diagnoseLoadFailure } from "../../ui/panels/notice/LoadError.tsx";
 import type { Player } from "../playback/player.ts";
-import type { BranchFrame, Frame } from "../session/protocol.ts";
+import type { BranchFrame, Frame, WhyDownload } from "../session/protocol.ts";
 import type { PageStore } from "../app/store.ts";
 
 /** How far a run is simulated to reach the time of a question in its address. */
@@ -34,12 +36,19 @@ export class Explanations {
   readonly #fromFixture: WhyDetail[] = [];
   /** The questions that the worker is answering. */
   readonly #sent: Query[] = [];
+  #isDownloading = false;
 
   constructor(store: PageStore, player: Player, session: SessionState) {
     this.#store = store;
     this.#player = player;
     this.#session = session;
     addEventListener("chronik:why", this.#onWhyEvent);
+    // "Try again" sends this event too.
+    addEventListener("online", () => {
+      if (store.pending().explanation?.failure === undefined) return;
+      this.#asked = null;
+      store.wake();
+    });
   }
 
   /** Call when another run opens. */
@@ -47,6 +56,8 @@ export class Explanations {
     this.#branch = null;
     this.#asked = null;
     this.#mayRunAhead = true;
+    // The run may have another worker.
+    this.#isDownloading = false;
   }
 
   /** Answers the Playwright fixture's question without selecting it. */
@@ -64,12 +75,24 @@ export class Explanations {
     if (at >= 0) this.#sent.splice(at, 1)[0]?.resolve(explanation);
   }
 
+  downloadChanged({ state }: WhyDownload): void {
+    this.#isDownloading = state === "started";
+    this.#store.wake();
+    if (state === "failed") void reportFailure(this.#sent.splice(0));
+    if (state !== "loaded") return;
+    for (const { question } of this.#sent) this.#player.send({ kind: "explain", question });
+    // A lesson's button gets its title with the next frame.
+    const { question } = this.#store.pending().lesson?.why ?? {};
+    if (question !== undefined) this.#player.send({ kind: "explain", question });
+  }
+
   /** Call once per animation frame. */
   update(): void {
     const { selection, explanation, realBrokers, world } = this.#store.pending();
     const question = selection?.kind === "why" ? selection.question : null;
     if (this.#asked !== null && !isSame(this.#asked.question, question)) this.#asked = null;
     if (explanation !== null && this.#asked === null) this.#store.change({ explanation: null });
+    if (this.#isDownloading) return;
     if (!this.#session.isIdle() || (this.#branch === null && realBrokers == null)) return;
     // The worker has finished without these answers, so the user has canceled them.
     for (const one of this.#sent.splice(0)) one.resolve(unavailable(one.question, CANCELED));
@@ -119,7 +142,7 @@ interface WhyDetail {
 
 interface Query {
   readonly question: Question;
-  readonly resolve: (explanation: Explanation) => void;
+  readonly resolve: (explanation: PageExplanation) => void;
 }
 
 const isSame = (one: Question, other: Question | null): boolean =>
@@ -128,6 +151,14 @@ const isSame = (one: Question, other: Question | null): boolean =>
 const CANCELED = "The replay that this answer needs was canceled. Ask again to restart it.";
 const NOT_SIMULATED =
   "Real brokers report only their state. Causes are recorded in simulated runs and test clusters.";
+const NOT_DOWNLOADED = "The code that traces causes could not be downloaded.";
+
+async function reportFailure(queries: readonly Query[]): Promise<void> {
+  if (queries.length === 0) return;
+  const failure = await diagnoseLoadFailure();
+  for (const { question, resolve } of queries)
+    resolve({ ...unavailable(question, NOT_DOWNLOADED), failure });
+}
 
 function unavailable(question: Question, text: string): Explanation {
   const diagram = { lanes: [], steps: [], messages: [], spans: [], eventCount: 0 };

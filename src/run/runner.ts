@@ -271,6 +271,7 @@ export class Runner {
       frameArrived: (frame, world, comparison) => this.#frameArrived(frame, world, comparison),
       fileArrived: ({ name, text }) => this.#host.showToast(save(name, text)),
       progressed: (progress) => this.player.progressed(progress),
+      whyDownloadChanged: (download) => this.#explanations.downloadChanged(download),
       failed: (failure) => void this.#failed(failure),
     });
   }

@@ -1,4 +1,5 @@
 import { playStory } from "@chronik/core/sim/stories";
+import { explain } from "@chronik/core/view";
 import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
 import { FIGURE_7, FIGURE_8, byHand, emptyLogs } from "../../core/sim/paperScripts.ts";
@@ -172,7 +173,8 @@ test("following a group leaves the trace unchanged", () => {
 
 test("explains a withheld commit, and the campaign that won", () => {
   const replay = play(FIGURE_8);
-  const answer = (ref: string) => plainText(replay.explain({ ref, atUs: replay.nowUs }).answer);
+  const answer = (ref: string) =>
+    plainText(explain({ ref, atUs: replay.nowUs }, replay.explained()).answer);
   expect(answer("entry:2")).toMatch(/^Record a is from term 1.*own term 3.*overwrite it/);
   expect(answer("entry:3")).toContain("has not been delivered to n3");
   expect(answer("leader")).toMatch(/voted for n1 in term 3.*started the election for term 3/);

@@ -1,4 +1,5 @@
 import { scriptedRun } from "@chronik/core/sim/actions";
+import { explain } from "@chronik/core/view";
 import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
 import { foldedColumns } from "../../ui/scenes/board/logColumns.ts";
@@ -13,7 +14,7 @@ function play(script: string, options = "", followed: string | null = null) {
   while (replay.runChunk(run.actions, endsAtUs).kind === "unfinished");
   const view = replay.view();
   const ask = (ref = view.sentence.subject!): string => {
-    const { title, answer } = replay.explain({ ref, atUs: replay.nowUs });
+    const { title, answer } = explain({ ref, atUs: replay.nowUs }, replay.explained());
     return `${title} ${plainText(answer)}`;
   };
   return { view, ask };

@@ -1,3 +1,4 @@
+import { explain } from "@chronik/core/view";
 import { createWorld } from "../workerExtras.ts";
 import type { WorkerEvents, WorkerLike } from "./port.ts";
 import type { FrameMessage } from "./protocol.ts";
@@ -15,6 +16,10 @@ export class FakeWorker implements WorkerLike {
     createWorld,
     Prompter,
   );
+
+  constructor() {
+    this.#session.explain = explain;
+  }
 
   addEventListener<Kind extends keyof WorkerEvents>(
     kind: Kind,

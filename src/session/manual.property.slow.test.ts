@@ -5,6 +5,7 @@ import { isBrief, KAFKA_WORDS } from "../../core/view/why/wording.contract.ts";
 import { World } from "@chronik/core/sim";
 import type { ActionBody, WorldEvent } from "@chronik/core/sim";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
+import { explain } from "@chronik/core/view";
 import { scaled } from "../../core/base/testScale.contract.ts";
 import { Branches } from "./branches.ts";
 import { createBaseWorld } from "./createWorld.ts";
@@ -132,7 +133,7 @@ function playByHand(seed: number): string[] {
     "record",
     ...rows.slice(-20).map(({ id }) => `event:${id}`),
   ]) {
-    const { title, answer, steps } = replay.explain({ ref, atUs });
+    const { title, answer, steps } = explain({ ref, atUs }, replay.explained());
     const texts = [answer, ...steps.flatMap(({ what, why }) => [what, why])].map(plainText);
     expect(plainText(answer), `seed ${seed}, ${ref}`).toSatisfy(isBrief);
     expect([title, ...texts].join(" "), `seed ${seed}, ${ref}`).not.toMatch(KAFKA_WORDS);

@@ -15,6 +15,7 @@ import { ReplayCache } from "./replayCache.ts";
 import type { ActionRole } from "../share/script.ts";
 import type { Notice, StepUnit } from "./protocol.ts";
 import { Replay } from "./replay.ts";
+import type { Explain } from "./replay.ts";
 
 /** Work that can be interrupted after each step. */
 export type Steps = Generator<undefined, undefined>;
@@ -239,7 +240,7 @@ export class Playhead {
   }
 
   /** Asks a world that has passed the question's time, and replays the run only if there is none. */
-  *explain(question: Question): Generator<undefined, Explanation> {
+  *explain(question: Question, explain: Explain): Generator<undefined, Explanation> {
     const { run, endUs } = this.#branches.current;
     const atUs = Math.min(question.atUs, endUs);
     const [passed] = this.replays.all
@@ -247,7 +248,7 @@ export class Playhead {
       .filter((one) => one.nowUs > atUs || one.isSettled(run.actions))
       .toSorted((one, other) => one.nowUs - other.nowUs);
     if (passed !== undefined) {
-      const explanation = passed.explain(question);
+      const explanation = explain(question, passed.explained());
       const mayKnowLess = passed.nowUs > atUs + REPLAY_AFTER_US;
       if (explanation.fact !== "forgotten" || !mayKnowLess) return explanation;
     }
@@ -256,7 +257,7 @@ export class Playhead {
     const replay =
       this.replays.nearest(run.actions, atUs, isSpare) ?? this.#startReplay(this.#branches.current);
     yield* this.run(replay, atUs);
-    return replay.explain(question);
+    return explain(question, replay.explained());
   }
 
   stopComparing(): void {

@@ -10,6 +10,7 @@ import type {
   FrameMessage,
   Growth,
   Progress,
+  WhyDownload,
 } from "./protocol.ts";
 
 export interface SessionPort {
@@ -24,6 +25,7 @@ export interface SessionListener {
   frameArrived(frame: Frame, world: WorldView, comparison: ComparisonState | null): void;
   progressed(progress: Progress): void;
   fileArrived(file: ExportedFile): void;
+  whyDownloadChanged(download: WhyDownload): void;
   failed(failure: Failure): void;
 }
 
@@ -54,6 +56,7 @@ export function openSessionPort(worker: WorkerLike, listener: SessionListener): 
     if (data.kind === "progress") listener.progressed(data);
     else if (data.kind === "failure") listener.failed(data);
     else if (data.kind === "file") listener.fileArrived(data);
+    else if (data.kind === "whyDownload") listener.whyDownloadChanged(data);
     else {
       lastAnswered = data.commandId;
       if (data.patch !== null) world = applyPatch(world, data.patch);

@@ -10,6 +10,7 @@ import type { Attempt } from "../lessons/play/referee.ts";
 import { Rehearsal } from "../lessons/play/rehearsal.ts";
 import { createBaseWorld } from "./createWorld.ts";
 import { Replay } from "./replay.ts";
+import type { Explain } from "./replay.ts";
 
 /** The worker's side of a lesson: it supplies each step's cue, and judges the exercise. */
 export class Prompter {
@@ -43,12 +44,12 @@ export class Prompter {
   }
 
   /** The question behind the result's "Why?"; null unless `shown` is at the current step's result. */
-  why(shown: Replay | null): LessonState["why"] {
+  why(shown: Replay | null, explain: Explain | null): LessonState["why"] {
     const ref = this.rehearsal.lesson.steps[this.#current]?.why;
     const cue = this.#cues[this.#current];
     if (ref === undefined || cue?.kind !== "step" || shown?.nowUs !== cue.end.atUs) return null;
-    const { question, title } = shown.explain({ ref, atUs: shown.nowUs });
-    return { question, title };
+    const question = { ref, atUs: shown.nowUs };
+    return { question, title: explain?.(question, shown.explained()).title ?? "Why?" };
   }
 
   stepCue(index: number): StepCue {

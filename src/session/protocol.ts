@@ -111,7 +111,7 @@ export interface Growth {
 }
 
 /** A message from the session to the page. */
-export type FrameMessage = Frame | Progress | ExportedFile | Failure;
+export type FrameMessage = Frame | Progress | ExportedFile | WhyDownload | Failure;
 
 /** The state after a command. */
 export interface Frame {
@@ -213,6 +213,12 @@ export interface ExportedFile {
   readonly commandId: number;
   readonly name: string;
   readonly text: string;
+}
+
+/** The worker downloads "Why?" beside its commands, and answers no question until it has loaded. */
+export interface WhyDownload {
+  readonly kind: "whyDownload";
+  readonly state: "started" | "loaded" | "failed";
 }
 
 /** The worker threw an exception and no longer responds. */

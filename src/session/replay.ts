@@ -1,8 +1,9 @@
 import { CauseLog } from "@chronik/core/sim";
 import type { Action, ActionBody, ActionResult, Run, World, WorldEvent } from "@chronik/core/sim";
-import { explain, groupActivity } from "@chronik/core/view";
+import { groupActivity } from "@chronik/core/view";
 import { Projector } from "@chronik/core/view/parts";
 import type {
+  ExplainedRun,
   Explanation,
   Inspected,
   LookedAt,
@@ -18,6 +19,9 @@ import type { StepUnit } from "./protocol.ts";
 
 /** The amount of simulated time between two checks of the wall clock. */
 const CHUNK_US = 20_000;
+
+/** The core's `explain`, which is not part of the first download. */
+export type Explain = (question: Question, run: ExplainedRun) => Explanation;
 
 export type RunResult =
   | { readonly kind: "reached" }
@@ -198,14 +202,15 @@ export class Replay {
     return this.#projector.project(this.#world);
   }
 
-  explain(question: Question): Explanation {
+  /** The run as "Why?" reads it. */
+  explained(): ExplainedRun {
     const { events, raft } = this.view();
     // A group that does not exist has no events.
     const group = raft.followed === undefined ? 0 : (raft.followed.group ?? -1);
     const run = { world: this.#world, causes: this.causes, events, narration: this.narration };
     const lessonActions = [...this.#projector.lessonActions];
     const setupActions = [...this.#projector.setupActions];
-    return explain(question, { ...run, lessonActions, setupActions, group });
+    return { ...run, lessonActions, setupActions, group };
   }
 
   /** See `groupActivity`. An action counts as work until time has passed, so that each one can be rewound. */

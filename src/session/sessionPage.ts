@@ -1,5 +1,6 @@
 import type { Run } from "@chronik/core/sim";
 import { threeBrokers } from "@chronik/core/sim";
+import { explain } from "@chronik/core/view";
 import type { WorldView } from "@chronik/core/view";
 import { createWorld } from "../workerExtras.ts";
 import { applyPatch } from "./patch.ts";
@@ -31,6 +32,10 @@ export class SessionPage {
     createWorld,
     Prompter,
   );
+
+  constructor() {
+    this.#session.explain = explain;
+  }
 
   ask(command: Command, growth?: Growth): void {
     this.send(command, growth);

@@ -1,7 +1,7 @@
 import { createElement, useEffect, useState } from "react";
 import type { ComponentType, FunctionComponent, ReactNode } from "react";
+import type { LoadFailure } from "../page.ts";
 import { diagnoseLoadFailure, LoadError } from "../panels/notice/LoadError.tsx";
-import type { LoadFailure } from "../panels/notice/LoadError.tsx";
 import { reloadFailedStyles } from "./failedStyles.ts";
 
 export interface LazyComponent<Props> extends FunctionComponent<Props> {

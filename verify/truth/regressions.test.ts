@@ -1,3 +1,4 @@
+import { explain } from "@chronik/core/view";
 import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
 import { byHand, DELIVER, elect, emptyLogs } from "../../core/sim/paperScripts.ts";
@@ -13,7 +14,7 @@ function said(script: string, ref?: string): string {
   const { what, why } = replay.view().sentence;
   return ref === undefined
     ? `${plainText(what)} ${plainText(why)}`
-    : plainText(replay.explain({ ref, atUs: endsAtUs }).answer);
+    : plainText(explain({ ref, atUs: endsAtUs }, replay.explained()).answer);
 }
 
 const KAFKA = "cluster; timeOut n1; run 700ms; createTopic orders; run 2s";

@@ -1,4 +1,5 @@
 /** Plays runs through the page's own `Replay`, and yields each text at the time when the page shows it. */
+import { explain } from "@chronik/core/view";
 import { formatSeconds } from "../../core/base/format.ts";
 import { plainText } from "../../core/base/richText.ts";
 import type { Action, Flight, Run, WorldEvent } from "../../core/sim/index.ts";
@@ -140,7 +141,7 @@ class Visit {
       ...Array.from({ length: buttonCount }, () => buttons[this.#questions.below(buttons.length)]!),
     ]);
     for (const [ref, sentence] of pressed) {
-      const answer = this.#replay.explain({ ref, atUs: view.nowUs });
+      const answer = explain({ ref, atUs: view.nowUs }, this.#replay.explained());
       const text = `${answer.title} ${plainText(answer.answer)}`;
       yield { source: "answer", text, asked: { answer, sentence } };
       yield* answer.steps.map(asStep);

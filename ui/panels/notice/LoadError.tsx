@@ -1,6 +1,5 @@
+import type { LoadFailure } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
-
-export type LoadFailure = "unreachable" | "new release" | "unknown";
 
 /** Every chunk that failed listens for this event. */
 const retryAll = (): boolean => dispatchEvent(new Event("online"));

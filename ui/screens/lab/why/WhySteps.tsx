@@ -3,6 +3,7 @@ import { useMemo, useState } from "react";
 import type { MouseEvent, ReactNode } from "react";
 import { WhyButton } from "../../../controls/WhyButton.tsx";
 import { usePage, useView } from "../../../pageContext.ts";
+import { LoadError } from "../../../panels/notice/LoadError.tsx";
 import { Ladder, LaneHeads } from "../../../scenes/ladder/Ladder.tsx";
 import { frameOf } from "../../../scenes/ladder/model.ts";
 import { messageAt } from "../../../shared/brush.ts";
@@ -22,7 +23,9 @@ export function WhySteps(): ReactNode {
   const explanation = useView((state) => state.explanation);
   return (
     <section className="why-steps" aria-label="Why" aria-busy={explanation === null}>
-      {explanation === null ? null : explanation.steps.length === 0 ? (
+      {explanation === null ? null : explanation.failure !== undefined ? (
+        <LoadError failure={explanation.failure} />
+      ) : explanation.steps.length === 0 ? (
         <p className="why-empty">There are no steps to show.</p>
       ) : (
         <Steps key={JSON.stringify(explanation.question)} explanation={explanation} />
