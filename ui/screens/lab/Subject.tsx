@@ -13,10 +13,10 @@ import { lazyWithFallback } from "../../shared/lazy.ts";
 import { missingReason, selectionTitle } from "./selection.ts";
 import { SelectionHead } from "./SelectionHead.tsx";
 import { showsBoard, useTab } from "./tools/tabs.ts";
-import { AllEvents } from "./why/AllEvents.tsx";
 import { WhySteps } from "./why/WhySteps.tsx";
 import { takeFocus } from "../../shared/frame.ts";
 
+const AllEvents = lazyWithFallback(async () => (await import("./why/AllEvents.tsx")).AllEvents);
 const MessageDetails = lazyWithFallback(
   async () => (await import("./message/MessageDetails.tsx")).MessageDetails,
 );
