@@ -1,4 +1,4 @@
-import type { Locator } from "@playwright/test";
+import type { Locator, Page } from "@playwright/test";
 import { expect, test, type Cluster } from "./cluster.ts";
 import { openMenu, settled } from "./input.ts";
 
@@ -88,17 +88,46 @@ test("five nodes and two clients fit, also above Metrics and a scene", async ({
   await expect.poll(() => labels.evaluateAll(overlapping)).toEqual([]);
 });
 
-test("Manual mode keeps the headline and Deliver all in view, also beside the last node", async ({
-  cluster,
-  page,
-}) => {
+for (const height of [844, 664]) {
+  test(`Manual mode keeps the headline and Deliver all in view, also beside the last node, at a height of ${height}`, async ({
+    cluster,
+    page,
+  }) => {
+    await page.setViewportSize({ width: 390, height });
+    await cluster.open("?scenario=figure-8");
+    const deliverAll = page.getByRole("button", { name: "Deliver all", exact: true });
+    await expect(deliverAll).toBeInViewport({ ratio: 1 });
+    await deliverAll.tap();
+    await page.getByRole("group", { name: "Inbox of n5" }).getByRole("button").last().tap();
+    await expect(page.getByRole("heading", { level: 1 })).toBeInViewport({ ratio: 1 });
+    await expect(deliverAll).toBeInViewport({ ratio: 1 });
+  });
+}
+
+test("Back, Forward and Reload find the Lab scrolled as it was left", async ({ cluster, page }) => {
   await cluster.open("?scenario=figure-8");
-  const deliverAll = page.getByRole("button", { name: "Deliver all", exact: true });
-  await expect(deliverAll).toBeInViewport({ ratio: 1 });
-  await deliverAll.tap();
-  await page.getByRole("group", { name: "Inbox of n5" }).getByRole("button").last().tap();
-  await expect(page.getByRole("heading", { level: 1 })).toBeInViewport({ ratio: 1 });
-  await expect(deliverAll).toBeInViewport({ ratio: 1 });
+  const lastInbox = page.getByRole("group", { name: "Inbox of n5" });
+  const isAtInbox = await scrollTo(page, lastInbox);
+
+  await page.getByRole("button", { name: "Menu" }).tap();
+  await page.getByRole("button", { name: "Lessons", exact: true }).tap();
+  await expect(page).toHaveTitle(/^Lessons/);
+  await page.goBack();
+  await isAtInbox();
+
+  await page
+    .getByRole("button", { name: /^Why\?/ })
+    .first()
+    .tap();
+  const isAtStep = await scrollTo(page, page.locator(".why-steps li").last());
+  await page.goBack();
+  await isAtInbox();
+  await page.goForward();
+  await isAtStep();
+  await page.reload();
+  await isAtStep();
+  await page.goBack();
+  await isAtInbox();
 });
 
 test("the smallest Ready still names what it persists", async ({ cluster }) => {
@@ -133,6 +162,17 @@ function overlapping(elements: readonly Element[]): string[] {
       return width > 1 && height > 1 ? [`${one.textContent} and ${other.textContent}`] : [];
     }),
   );
+}
+
+/** Scrolls down to an element, and returns the assertion that it is at that place again. */
+async function scrollTo(page: Page, element: Locator): Promise<() => Promise<void>> {
+  await expect(element).toBeVisible();
+  await expect(element).not.toBeInViewport();
+  await element.scrollIntoViewIfNeeded();
+  await settled(page);
+  const top = async (): Promise<number | undefined> => (await element.boundingBox())?.y;
+  const place = await top();
+  return () => expect.poll(top).toBe(place);
 }
 
 async function openPhone(cluster: Cluster): Promise<void> {

@@ -4,7 +4,7 @@ import type { NodeRunPort } from "./screens/nodeRun/nodeRun.ts";
 /** The screen. The Lab, a lesson and a report show the open run; the others leave it paused, if there is one. */
 export type Route =
   /** On a projector, the Lab is the stage. */
-  | { readonly screen: "lab"; readonly isProjected?: boolean }
+  | { readonly screen: "lab"; readonly isProjected?: boolean; readonly scrollTops?: ScrollTops }
   | { readonly screen: "report" }
   | {
       readonly screen: "lesson";
@@ -19,7 +19,7 @@ export type Route =
       readonly classList?: readonly string[] | null;
       /** The printable view that replaces the list. */
       readonly paper?: Paper | null;
-      readonly scrollTop?: number;
+      readonly scrollTops?: ScrollTops;
     }
   | {
       readonly screen: "workshop";
@@ -34,6 +34,9 @@ export type Route =
       readonly name: string;
       readonly address: string;
     };
+
+/** The scroll positions to which Back, Forward or Reload returns, one per box in `screens/scrollTops.ts`. */
+export type ScrollTops = readonly number[];
 
 /** The Workshop's part of the URL. Neither field has been validated. */
 export interface WorkshopRoute {

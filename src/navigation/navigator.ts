@@ -90,8 +90,7 @@ export class Navigator {
     if (request.kind === "showScreen") {
       const { route, problem, theme } = request;
       if (theme !== null) showTheme(theme);
-      const scrollTop = move === "replace" && readNote("scrollTop", currentEntry()?.id ?? "");
-      return this.#show({ ...route, ...(scrollTop && { scrollTop }) }, move, () =>
+      return this.#show(route, move, () =>
         this.#store.change({ problem, ...(theme && { theme }) }),
       );
     }

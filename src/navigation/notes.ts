@@ -2,6 +2,7 @@
  * Keeps, across reloads, what a history entry cannot: a page may change only the current entry, and each change
  * counts as a navigation.
  */
+import type { ScrollTops } from "../../ui/route.ts";
 import { splitAddress } from "../share/address.ts";
 import { withParameter } from "../share/selectionParameter.ts";
 
@@ -9,7 +10,7 @@ interface Notes {
   /** By run, and in a lesson or a chapter also by step. */
   readonly run: { readonly address: string; readonly atUs: number };
   /** By entry. */
-  readonly scrollTop: number;
+  readonly scrollTops: ScrollTops;
   /** By entry: the name of a file that no URL can open. */
   readonly file: string;
 }

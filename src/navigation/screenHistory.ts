@@ -1,13 +1,14 @@
 import type { ProblemState } from "../../ui/page.ts";
 import { classListOf, isOnProjector, isRecording, showsRun } from "../../ui/route.ts";
 import type { Route } from "../../ui/route.ts";
+import { readScrollTops } from "../../ui/screens/scrollTops.ts";
 import type { PageStore } from "../app/store.ts";
 import type { Load } from "../machines/opening.ts";
 import type { Runner } from "../run/runner.ts";
 import { remember } from "../session/remember.ts";
 import { currentAddress, currentEntry, newId, writeEntry, writeTitle } from "./history.ts";
 import type { Move } from "./history.ts";
-import { runKey, storeNote } from "./notes.ts";
+import { readNote, runKey, storeNote } from "./notes.ts";
 import { formatRoute, titleOf } from "./route.ts";
 
 /** How the screen relates to the browser's current entry. */
@@ -72,13 +73,15 @@ export class ScreenHistory {
 
     show();
 
-    const state = this.#store.pending();
+    const { route, arrival } = this.#store.pending();
     const { lesson } = this.#runner.run ?? {};
-    if (state.route.screen === "index") this.#classList = classListOf(state);
-    else if (showsRun(state) && lesson !== undefined) this.#classList = lesson.classList;
+    if (route.screen === "index") this.#classList = classListOf({ route });
+    else if (showsRun({ route }) && lesson !== undefined) this.#classList = lesson.classList;
     const isArrival = isOtherScreen && this.phase !== "starting";
+    const scrollTops = move === "replace" && readNote("scrollTops", currentEntry()?.id ?? "");
     this.#store.change({
-      arrival: isArrival ? { isNew: move === "push" } : state.arrival,
+      route: scrollTops && keepsScroll(route) ? { ...route, scrollTops } : route,
+      arrival: isArrival ? { isNew: move === "push" } : arrival,
       loading: null,
     });
     // Subscribers may call `record`, so they run only once the new entry exists.
@@ -104,6 +107,8 @@ export class ScreenHistory {
   /** Writes the screen's URL and title, but never over another screen's entry. */
   record(move: Move): void {
     const { phase } = this;
+    // A selection adds an entry without a change of screen.
+    if (move === "push") this.#noteScreen();
     if (phase === "showing" || (move === "push" && phase !== "following")) this.#write(move);
   }
 
@@ -129,13 +134,13 @@ export class ScreenHistory {
   #noteScreen(): void {
     const { route } = this.#store.pending();
     if (this.#entryId === null) return;
-    if (route.screen === "index") {
-      // On a phone the window scrolls, and otherwise the list.
-      const scrollTop = (document.querySelector("main")?.scrollTop ?? 0) + scrollY;
-      storeNote("scrollTop", this.#entryId, scrollTop);
-    } else if (route.screen === "nodeRun") {
+    if (keepsScroll(route)) storeNote("scrollTops", this.#entryId, readScrollTops());
+    else if (route.screen === "nodeRun") {
       remember(this.#nodeRuns, this.#entryId, route);
       if (!/[?&]file=/.test(route.address)) storeNote("file", this.#entryId, route.name);
     }
   }
 }
+
+const keepsScroll = (route: Route): route is Extract<Route, { screen: "index" | "lab" }> =>
+  route.screen === "index" || route.screen === "lab";

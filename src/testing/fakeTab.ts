@@ -22,7 +22,6 @@ export class FakeTab {
     this.at += by;
     vi.stubGlobal("location", new URL(this.url));
     vi.stubGlobal("document", this.document);
-    vi.stubGlobal("scrollY", 0);
     vi.stubGlobal("addEventListener", () => {});
     const storage = {
       getItem: (key: string) => this.stored.get(key) ?? null,

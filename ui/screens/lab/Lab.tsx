@@ -4,6 +4,7 @@ import { PresentButton } from "../../controls/bar/PresentButton.tsx";
 import { HiddenEvents } from "../../controls/time/Events.tsx";
 import { TimePanel } from "../../controls/time/TimePanel.tsx";
 import { useView } from "../../pageContext.ts";
+import { useScrollTops } from "../scrollTops.ts";
 import { Actions } from "./Actions.tsx";
 import { Announcer } from "./Announcer.tsx";
 import { Cluster } from "./Cluster.tsx";
@@ -21,6 +22,10 @@ export function Lab(): ReactNode {
   const tab = useTab();
   const layout = tab !== null ? "has-tools" : hasBoard ? "" : "has-selection";
   const isOpening = useView(({ world, boot }) => world === null && boot !== "failed");
+  const scrollTops = useView(({ route }) =>
+    route.screen === "lab" ? route.scrollTops : undefined,
+  );
+  useScrollTops(isOpening ? undefined : scrollTops);
   return (
     <>
       <LabBar />

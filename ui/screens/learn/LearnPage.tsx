@@ -1,7 +1,8 @@
-import { useEffect, useLayoutEffect, useRef } from "react";
+import { useEffect, useMemo, useRef } from "react";
 import type { ReactNode } from "react";
 import type { ChapterState, LessonTitle } from "../lesson/lesson.ts";
 import { usePage, useView } from "../../pageContext.ts";
+import { useScrollTops } from "../scrollTops.ts";
 import { Chapter } from "./Chapter.tsx";
 import { CopyNotice } from "./CopyNotice.tsx";
 import { absoluteUrl, indexAddress, lessonAddress } from "./lessonAddress.ts";
@@ -44,10 +45,10 @@ export function LearnPage(): ReactNode {
 function Scroller({ children }: { children: ReactNode }): ReactNode {
   const main = useRef<HTMLElement>(null);
   const route = useView((state) => state.route);
-  useLayoutEffect(() => {
-    if (route.screen !== "index") return;
-    for (const scroller of [main.current, window]) scroller?.scrollTo(0, route.scrollTop ?? 0);
-  }, [route]);
+  // A click on Lessons leads to the top, also on the index itself.
+  useScrollTops(
+    useMemo(() => (route.screen === "index" ? (route.scrollTops ?? []) : undefined), [route]),
+  );
   // Focus the page so that it can be scrolled with the keyboard.
   useEffect(() => takeFocus(main.current), []);
   return (
