@@ -320,7 +320,7 @@ export class Projector {
         ),
       ),
       raft: {
-        ...this.#raft.view(world, leader),
+        ...this.#raft.view(world, leader, context.committedIndex),
         ...jointView(statuses),
         ...(context.followed !== null && {
           followed: {

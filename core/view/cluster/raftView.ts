@@ -100,7 +100,11 @@ export class RaftFold {
     }
   }
 
-  view({ options }: WorldSource, leader: RaftStatus | null): Omit<RaftView, "partitionGroup"> {
+  view(
+    { options }: WorldSource,
+    leader: RaftStatus | null,
+    committedIndex: number,
+  ): Omit<RaftView, "partitionGroup"> {
     const { index = 0, term } = this.#withheld ?? {};
     const { tickUs, electionTicks, heartbeatTicks, preVote = true, checkQuorum = true } = options;
     return {
@@ -113,9 +117,8 @@ export class RaftFold {
       rejections: this.#rejections,
       reads: this.#reads,
       ...(this.#deposed && { deposed: this.#deposed }),
-      ...(leader !== null &&
-        leader.term === term &&
-        leader.commit < index && { withheldIndex: index }),
+      // A new leader may not know that its predecessor has committed the entry.
+      ...(leader?.term === term && committedIndex < index && { withheldIndex: index }),
     };
   }
 

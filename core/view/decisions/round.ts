@@ -77,7 +77,10 @@ function recordIn({ payload }: Flight): string | null {
 const DEEDS: { readonly [K in Kind]?: (d: Decided<K>, all: readonly Decided<K>[]) => Words } = {
   becameLeader: (d) => ({ did: `won term ${d.term}` }),
   commitAdvanced: (d, [first]) => ({ did: `committed ${entrySpan(first!.previous + 1, d.index)}` }),
-  commitWithheld: (d) => ({ did: `left entry ${d.index} uncommitted` }),
+  commitWithheld: (d) => ({
+    did: `withheld the commit of entry ${d.index}`,
+    brief: `Did not commit entry ${d.index}`,
+  }),
   logRestored: () => ({ did: "installed the snapshot" }),
   appendRejected: (d) => ({
     did: "rejected the append",

@@ -2,9 +2,10 @@ import type { MetadataCommand } from "../../metadata/command.ts";
 import { actionDescription } from "../../sim/actions/actions.ts";
 import type { CausedEvent } from "../../sim/index.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
+import { reasonFor } from "../decisions/decisions.ts";
 import type { EventView } from "../model/event.ts";
 import { isIntervention } from "../narration/events/eventSubject.ts";
-import { nodeName, plainText, seconds } from "../narration/richText.ts";
+import { nodeName, nodeNoun, plainText, seconds } from "../narration/richText.ts";
 import { actionIn, deed, lastCommand, remedy } from "./action.ts";
 import {
   type Answer,
@@ -65,12 +66,22 @@ const ANSWERS: Answers = {
   raftDeclined: (now, one) => {
     const { decision } = one.event;
     if (decision?.kind !== "commitWithheld") return explainMismatch(now, one);
-    const then = explainEntry(now.through(one.turn), decision.index, decision.entryTerm);
-    return (
-      then && {
-        ...then,
-        title: `Why is entry ${decision.index} not committed at ${seconds(one.atUs)}?`,
-      }
+    const { index, entryTerm } = decision;
+    const then = explainEntry(now.through(one.turn), index, entryTerm);
+    if (then?.fact !== "committed")
+      return (
+        then && { ...then, title: `Why is entry ${index} not committed at ${seconds(one.atUs)}?` }
+      );
+    const name = nodeName(one.node);
+    const reasons: Reasons = [
+      tell`${reasonFor(one.event)}`,
+      tell`An earlier leader had already committed it, but ${nodeNoun(one.node)} did not know that`,
+    ];
+    return answer(
+      "event",
+      `Why did ${name} withhold the commit of entry ${index}?`,
+      reasons,
+      then.marks,
     );
   },
   committed: (now, one) =>

@@ -192,6 +192,15 @@ export function explainResponse(
     .slice(-CANDIDATES_MAX)
     .findLast((sent) => recordOf(past, sent)?.isDecidedBy(one));
   const record = request && recordOf(past, request);
+  if (
+    !record &&
+    event.kind === "duplicateFound" &&
+    findPartition(past, partitionNoun(event).text)?.group
+  )
+    return answer("event", title("the record"), [
+      tell`The retry had the same ${past.isPlain ? "serial" : "sequence"} number as the original, which ${nodeNoun(node)} had already applied`,
+      tell`Every replica of a Raft group applies the same entries, so each one skips a retry`,
+    ]);
   if (!record) return untraced(now, title("the record"));
   if (request.outcome.kind === "sent") return explainRequest(past, request);
   const cause = record.responded(past, error) ?? [errorCause(past, error ?? "")];

@@ -69,6 +69,8 @@ export const ENTRY_CLAIMS: readonly Claim[] = [
       ),
     ),
   ),
+  // A write that was torn in this step has stored nothing.
+  state("^<L> (?:stored|voted for) ", (g, nodes) => (g.isManual ? nodes.every(g.isUp) : null)),
   record("<N>'s entry <D> has term <D>, which equals prevLogTerm", (g, n, index, logTerm) =>
     g.decided(n, "appendAccepted", { index, logTerm }),
   ),

@@ -17,7 +17,7 @@ export function groupSentence(
   whole: Scene,
   { partition, group, isManual, isPlain }: FollowedGroupView,
   step: Step,
-  decisions: readonly Decided[],
+  allDecisions: readonly Decided[],
   stateSentence: (scene: Scene) => Sentences,
 ): SentenceView {
   if (group === null && whole.safety.violation === null) {
@@ -31,6 +31,11 @@ export function groupSentence(
   }
   // A record waits for its entry and not for an ISR.
   const scene = { ...whole, partitions: {}, requests: [], ...(isPlain && { clients: [] }) };
+  // A node carries out its decisions only with a successful write.
+  const decisions = allDecisions.filter(({ by }) => {
+    const node = scene.nodes[nodeName(by)];
+    return !isManual || (node?.process === "running" && !node.isDiskFull);
+  });
   const outcome = { scene, step, decisions, deeds: deedsOf(decisions) };
   const state = (): Sentences =>
     ruleBroken(scene) ??
