@@ -1,23 +1,20 @@
-import type { LessonNotes, WriteNotes } from "../../ui/screens/learn/paper/notes.ts";
-import { startTask } from "../session/startWorker.ts";
+import type { WriteNotes } from "../../ui/screens/learn/paper/notes.ts";
+import { TaskQueue } from "../session/tasks.ts";
 import { loadLesson } from "./lessons.ts";
 
 export const writeNotes: WriteNotes = (names, { written, failed }) => {
-  const canceled = new AbortController();
-  const { signal } = canceled;
+  const tasks = new TaskQueue(failed);
+  let isCanceled = false;
   const write = async (): Promise<void> => {
     const lessons = await Promise.all(
-      names.map(async (name) => [name, await loadLesson(name)] as const),
+      names.map(async (name) => ({ name, lesson: await loadLesson(name) })),
     );
-    if (signal.aborted) return;
-    const worker = startTask({ kind: "writeNotes", lessons: new Map(lessons) });
-    if (worker === null) return failed();
-    worker.addEventListener("message", ({ data }: MessageEvent<LessonNotes>) => written(data), {
-      signal,
-    });
-    worker.addEventListener("error", failed, { signal });
-    signal.addEventListener("abort", () => worker.terminate());
+    if (isCanceled) return;
+    for (const lesson of lessons) tasks.add({ kind: "writeNotes", ...lesson }, written);
   };
   write().catch(failed);
-  return () => canceled.abort();
+  return () => {
+    isCanceled = true;
+    tasks.cancel();
+  };
 };

@@ -17,7 +17,7 @@ import { applyPatch } from "../session/patch.ts";
 import type { WorldPatch } from "../session/patch.ts";
 import type { SessionPort } from "../session/port.ts";
 import type { Command, Frame } from "../session/protocol.ts";
-import { startTask } from "../session/startWorker.ts";
+import { startWorker } from "../session/startWorker.ts";
 import { readAutoSlow } from "../app/settings.ts";
 import type { PageStore } from "../app/store.ts";
 import { sendToProxy } from "./brokerProxy.ts";
@@ -108,17 +108,20 @@ export class ObservedCluster implements SessionPort {
     const realBrokers = REAL_BROKERS[headers.get("chronik-changes") ?? ""] ?? "watched";
     // The URL must be absolute, because a worker resolves relative URLs against its script.
     const proxy = { url: new URL("cluster/act", document.baseURI).href, token };
-    const worker = startTask({
-      kind: "observed",
-      line,
-      lookAt: null,
-      proxy: realBrokers === "watched" ? null : proxy,
-    });
+    const worker = startWorker();
     if (worker === null) return null;
-    const first = await new Promise<WorldPatch>((resolve) => {
+    const task = { kind: "observed", line, lookAt: null } as const;
+    worker.postMessage({ ...task, proxy: realBrokers === "watched" ? null : proxy }, []);
+    const first = await new Promise<WorldPatch>((resolve, reject) => {
       const listener = ({ data }: MessageEvent<WorldPatch>) => resolve(data);
       worker.addEventListener("message", listener, { once: true });
-    });
+      worker.addEventListener("error", reject);
+    }).catch(() => null);
+    if (first === null) {
+      worker.terminate();
+      connection.abort();
+      throw new Error("The worker failed to start.");
+    }
     const view = applyPatch<WorldView>(null, first);
     return new ObservedCluster(address, host, connection, lines, realBrokers, proxy, worker, view);
   }

@@ -6,7 +6,7 @@ import type { LessonOpening } from "../lessons/openLesson.ts";
 import type { LiveRun, LiveRunHost } from "../live/liveRun.ts";
 import type { ObservedCluster } from "../live/observedCluster.ts";
 import type { WorkerLike } from "../session/port.ts";
-import { resultOfTask } from "../session/startWorker.ts";
+import { resultOfTask } from "../session/tasks.ts";
 import { openHere } from "../share/openHere.ts";
 import { createOpening } from "../share/openRequest.ts";
 import type { FileRequest, Opening, OpenRequest } from "../share/openRequest.ts";

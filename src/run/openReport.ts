@@ -3,7 +3,7 @@ import type { Move } from "../navigation/history.ts";
 import type { Player } from "../playback/player.ts";
 import type { Opening } from "../share/openRequest.ts";
 import type { PageStore } from "../app/store.ts";
-import { resultOfTask } from "../session/startWorker.ts";
+import { resultOfTask } from "../session/tasks.ts";
 
 /** Actions that come from cluster setup or from external clients, not from a test's fault injection. */
 const CLIENT_ACTIONS = /^(?:createTopic|connect|send|close|syncWallClock|advertise|rejectClient)$/;

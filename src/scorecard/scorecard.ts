@@ -3,7 +3,7 @@ import type { StoryResult } from "@chronik/core/sim/stories";
 import type { Scorecard, Verdict, WatchScorecard } from "../../ui/panels/scorecard/scorecard.ts";
 import { formatRunFile } from "../share/runFile.ts";
 import { HERE } from "../share/origin.ts";
-import { startTask } from "../session/startWorker.ts";
+import { TaskQueue } from "../session/tasks.ts";
 
 const NOT_RUNNING =
   "The tests cannot run: their worker failed to start. Open this dialog again to retry.";
@@ -14,7 +14,6 @@ const NOT_STARTED: Scorecard = {
 };
 /** Cached for the lifetime of the page, so that the tests run only once. */
 let scorecard = NOT_STARTED;
-let worker: Worker | null = null;
 const listeners = new Set<(scorecard: Scorecard) => void>();
 
 /** The first call starts the tests. */
@@ -26,21 +25,18 @@ export const watchScorecard: WatchScorecard = (listener) => {
 };
 
 async function start(): Promise<void> {
-  worker?.terminate();
   scorecard = { ...NOT_STARTED };
   const planned = (await import("./plannedTests.ts").catch(() => null))?.PLANNED_TESTS;
-  worker = planned
-    ? startTask({ kind: "playStories", stories: planned.map(({ story }) => story) })
-    : null;
-  if (planned === undefined || worker === null) return show({ tests: [], problem: NOT_RUNNING });
+  if (planned === undefined) return show({ tests: [], problem: NOT_RUNNING });
   show({
     tests: planned.map(({ title, about }) => ({ title, about, verdict: null })),
     problem: null,
   });
-  worker.addEventListener("message", ({ data }: MessageEvent<StoryResult>) => {
-    show(withResult(scorecard, data));
-  });
-  worker.addEventListener("error", () => show({ ...scorecard, problem: NOT_RUNNING }));
+  const tasks = new TaskQueue((message) =>
+    show({ tests: message === null ? [] : scorecard.tests, problem: NOT_RUNNING }),
+  );
+  const done = (result: StoryResult): void => show(withResult(scorecard, result));
+  for (const { story } of planned) tasks.add({ kind: "playStory", story }, done);
 }
 
 function show(next: Scorecard): void {

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { ExperimentName } from "../../../ui/screens/lesson/lesson.ts";
 import { Replay } from "../../session/replay.ts";
+import { WorkerPool } from "../../session/tasks.ts";
 import { openingOf } from "../../share/opening.ts";
 import type { WorkerTask } from "../../worker.ts";
 import { observerAt } from "../play/rehearsal.ts";
@@ -36,10 +37,11 @@ afterEach(() => void vi.useRealTimers());
 
 function open(name: ExperimentName, values: readonly number[] = []) {
   const worker = new TrialWorker();
-  const runs = new ExperimentRuns(EXPERIMENTS[name], 1, (task) => {
-    worker.postMessage(task, []);
-    return worker as unknown as Worker;
-  });
+  const runs = new ExperimentRuns(
+    EXPERIMENTS[name],
+    1,
+    new WorkerPool(() => worker as unknown as Worker),
+  );
   for (const [slider, value] of values.entries()) runs.move(slider, value);
   const stop = runs.watch(() => {});
   const counts = (): number[] => runs.state().rows.map(({ dots }) => dots.length);
@@ -118,7 +120,7 @@ test("moving a slider abandons the old runs, and keeps the finished ones for lat
   expect(counts()).toEqual([3, 3]);
 });
 
-test("the worker ends when the plot closes", () => {
+test("a worker with unfinished trials ends when the plot closes", () => {
   const { worker, stop } = open("slowDisk");
   stop();
   expect(worker.isTerminated).toBe(true);
@@ -129,7 +131,7 @@ test("the plot reports a worker that fails or cannot start", () => {
   expect(runs.state().hasFailed).toBe(false);
   worker.dispatchEvent(new Event("error"));
   expect([runs.state().hasFailed, worker.isTerminated]).toEqual([true, true]);
-  const sandboxed = new ExperimentRuns(EXPERIMENTS.slowDisk, 2, () => null);
+  const sandboxed = new ExperimentRuns(EXPERIMENTS.slowDisk, 2, new WorkerPool(() => null));
   sandboxed.watch(() => {});
   expect(sandboxed.state().hasFailed).toBe(true);
 });

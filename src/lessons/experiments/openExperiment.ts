@@ -7,7 +7,8 @@ import type {
 } from "../../../ui/screens/experiment/experiment.ts";
 import { describeValue } from "../../../ui/screens/experiment/statistics.ts";
 import type { ExperimentName } from "../../../ui/screens/lesson/lesson.ts";
-import { startTask } from "../../session/startWorker.ts";
+import { TASK_WORKERS, WORKERS_MAX } from "../../session/tasks.ts";
+import type { WorkerPool } from "../../session/tasks.ts";
 import { formatLink } from "../../share/link.ts";
 import { HERE } from "../../share/origin.ts";
 import { durability } from "./durability.ts";
@@ -16,7 +17,7 @@ import type { Experiment, Row } from "./experiment.ts";
 import { slowDisk } from "./slowDisk.ts";
 import type { Outcome } from "./trial.ts";
 import { TrialPool } from "./trialPool.ts";
-import type { Job, StartWorker } from "./trialPool.ts";
+import type { Job } from "./trialPool.ts";
 
 export const EXPERIMENTS: Readonly<Record<ExperimentName, Experiment>> = {
   electionTimeouts,
@@ -24,8 +25,6 @@ export const EXPERIMENTS: Readonly<Record<ExperimentName, Experiment>> = {
   durability,
 };
 
-/** Each worker loads and compiles the core, so more than this would only delay the first plot. */
-const WORKERS_MAX = 4;
 /** The shortest time between two updates of a plot that is filling in. */
 const UPDATE_MS = 100;
 
@@ -36,7 +35,7 @@ export const openExperiment: OpenExperiment = (name) =>
   (opened[name] ??= new ExperimentRuns(
     EXPERIMENTS[name],
     Math.min(navigator.hardwareConcurrency || 1, WORKERS_MAX),
-    startTask,
+    TASK_WORKERS,
   ));
 
 /** An experiment's slider values, and the outcomes of all trials so far. */
@@ -53,13 +52,13 @@ export class ExperimentRuns implements ExperimentPort {
   #hasFailed = false;
   #update: ReturnType<typeof setTimeout> | undefined;
 
-  constructor({ sliders, axis, rows }: Experiment, workerCount: number, start: StartWorker) {
+  constructor({ sliders, axis, rows }: Experiment, workerCount: number, workers: WorkerPool) {
     this.sliders = sliders;
     this.axis = axis;
     this.#rowsOf = rows;
     this.#values = sliders.map(({ initial }) => initial);
     this.#createPool = () =>
-      new TrialPool(workerCount, start, () => {
+      new TrialPool(workerCount, workers, () => {
         this.#hasFailed = true;
         this.#publish();
       });

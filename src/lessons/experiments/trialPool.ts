@@ -1,7 +1,6 @@
-import type { WorkerTask } from "../../worker.ts";
+import { TaskQueue } from "../../session/tasks.ts";
+import type { WorkerPool } from "../../session/tasks.ts";
 import type { Outcome, Trial } from "./trial.ts";
-
-export type StartWorker = (task: WorkerTask) => Worker | null;
 
 export interface Job {
   readonly trial: Trial;
@@ -13,15 +12,15 @@ const SENT_MAX = 2;
 
 /** Runs trials in workers. Each gets only a few at a time, so a new list of jobs takes over almost immediately. */
 export class TrialPool {
-  readonly #start: StartWorker;
-  readonly #failed: () => void;
-  readonly #lanes: { worker: Worker | null; readonly sent: Job[] }[];
+  readonly #lanes: TaskQueue[];
   #waiting: Job[] = [];
 
-  constructor(size: number, start: StartWorker, failed: () => void) {
-    this.#start = start;
-    this.#failed = failed;
-    this.#lanes = Array.from({ length: size }, () => ({ worker: null, sent: [] }));
+  constructor(size: number, workers: WorkerPool, failed: () => void) {
+    const fail = (): void => {
+      this.close();
+      failed();
+    };
+    this.#lanes = Array.from({ length: size }, () => new TaskQueue(fail, workers));
   }
 
   /** Replaces the jobs that have not been sent yet. */
@@ -31,35 +30,20 @@ export class TrialPool {
   }
 
   close(): void {
-    for (const { worker } of this.#lanes.splice(0)) worker?.terminate();
+    this.#waiting = [];
+    for (const lane of this.#lanes.splice(0)) lane.cancel();
   }
 
   #fill(): void {
     for (const lane of this.#lanes) {
-      while (lane.sent.length < SENT_MAX) {
+      while (lane.length < SENT_MAX) {
         const job = this.#waiting.pop();
         if (job === undefined) return;
-        lane.sent.push(job);
-        const task = { kind: "trial", trial: job.trial } as const;
-        lane.worker?.postMessage(task, []);
-        lane.worker ??= this.#startWith(task, lane.sent);
-        if (lane.worker === null) return this.#fail();
+        lane.add({ kind: "trial", trial: job.trial }, (outcome: Outcome) => {
+          job.done(outcome);
+          this.#fill();
+        });
       }
     }
-  }
-
-  #startWith(task: WorkerTask, sent: Job[]): Worker | null {
-    const worker = this.#start(task);
-    worker?.addEventListener("message", ({ data }: MessageEvent<Outcome>) => {
-      sent.shift()?.done(data);
-      this.#fill();
-    });
-    worker?.addEventListener("error", () => this.#fail());
-    return worker;
-  }
-
-  #fail(): void {
-    this.close();
-    this.#failed();
   }
 }
