@@ -42,7 +42,16 @@ export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScr
   const arrangement = useArrangement();
   const primary = primaryAction(lesson, { isPaused, isProjected });
   const [isFullText, setFullText] = useState(false);
-  const texts = [name, phase, sentence, reason, question, exercise, primary?.label];
+  const texts = [
+    name,
+    phase,
+    sentence,
+    reason,
+    question,
+    exercise,
+    primary?.label,
+    lesson.why?.title,
+  ];
   // A prediction needs its reason, but a result on a small screen reads better without.
   const isSmall = arrangement === "below" || arrangement === "stacked";
   const priority = isSmall && phase === "result" && lesson.kept === undefined ? "type" : "words";
