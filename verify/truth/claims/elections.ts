@@ -118,6 +118,9 @@ export const ELECTION_CLAIMS: readonly Claim[] = [
   record("<N>'s election timer expired", (g, n) =>
     g.had(n, "roleChanged", { cause: "electionTimeout" }),
   ),
+  record("timer expired without a heartbeat from <N>", (g, n) =>
+    g.had(n, "roleChanged", { to: "leader" }),
+  ),
   record("timed out <N>, which started the election for term <D>", (g, n, term) =>
     g.had(n, "roleChanged", { term, cause: "askedToTimeOut" }),
   ),

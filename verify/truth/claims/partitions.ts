@@ -3,6 +3,7 @@ import type { Index } from "../../../core/base/ids.ts";
 import { decodeCommand } from "../../../core/metadata/index.ts";
 import type { MetadataCommand, PartitionMetadata } from "../../../core/metadata/index.ts";
 import type { RequestRecord } from "../../../core/sim/client/history.ts";
+import { spelled } from "../../../core/view/narration/richText.ts";
 import { ErrorCode } from "../../../core/wire/index.ts";
 import { ANY_NODE, areSame, has, nameOf } from "../ground.ts";
 import type { Ground } from "../ground.ts";
@@ -93,6 +94,18 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
   record("^<L> <W> \\w+ ISRs", (g, nodes, verb) =>
     nodes.every((n) => isrChanged(g, null, n, verb === "joined")),
   ),
+  state("^<L> <W> <W> ISRs", (g, nodes, verb, count) => {
+    const changed = g
+      .find(ANY_NODE, "commandApplied")
+      .flatMap(({ event: { command } }) =>
+        command.kind === "updateIsr" &&
+        nodes.every((n) => has(command.isr, n) === (verb === "joined"))
+          ? nameOf(command)
+          : [],
+      );
+    // An earlier action may have caused some of these changes.
+    return [...new Set(changed)].some((_, at) => spelled(at + 1) === count);
+  }),
   state("^Why is <N> in the ISR of <W>", (g, n, name) =>
     g.inPartition(name, ({ isr }) => has(isr, n)),
   ),
