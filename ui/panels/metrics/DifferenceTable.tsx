@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import { countText } from "../../shared/countText.ts";
 import { isDifferent } from "./differences.ts";
 import type { ComparedCell, ComparedRow } from "./differences.ts";
@@ -11,7 +13,12 @@ interface DifferenceTableProps {
 }
 
 /** Equal values are shown once. Otherwise an arrow leads to the current value. */
-export function DifferenceTable({ label, heading = label, columns, rows }: DifferenceTableProps) {
+export const DifferenceTable = memo(function DifferenceTable({
+  label,
+  heading = label,
+  columns,
+  rows,
+}: DifferenceTableProps) {
   return (
     <table aria-label={label}>
       <TableHead columns={[heading, ...columns]} />
@@ -27,7 +34,7 @@ export function DifferenceTable({ label, heading = label, columns, rows }: Diffe
       </tbody>
     </table>
   );
-}
+}, isEqual);
 
 function Cell({ cell }: { cell: ComparedCell }) {
   if (!isDifferent(cell)) return <td className="quiet">{short(cell.mine)}</td>;

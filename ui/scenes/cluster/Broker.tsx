@@ -8,12 +8,14 @@ import { conditionOf } from "../marks/condition.ts";
 import { Label } from "../marks/Label.tsx";
 import { Pennant } from "../marks/Pennant.tsx";
 import { Replica } from "../marks/Replica.tsx";
+import { usePicture } from "../partition/usePicture.ts";
+import { withoutTimer } from "../withoutTimers.ts";
 import { MARGIN, TIGHT_OVERHANG } from "./clusterLayout.ts";
 import type { LabLayout, Seat } from "./clusterLayout.ts";
 import { isUp, isVoter } from "./group.ts";
 import { roleLine, stateLine, termLine } from "./memberWords.ts";
 import type { Wording } from "./memberWords.ts";
-import { RingNode } from "./RingNode.tsx";
+import { RingNode, TimerRing } from "./RingNode.tsx";
 
 /** Whether the ring offers an action: not in a test's report, and not if real brokers cannot take it. */
 export const offers = ({ report, realBrokers }: PageState, kind: "cut" | "restart"): boolean =>
@@ -35,7 +37,10 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
   const { name, seat, layout, partition, isReplica } = props;
   const { store, dispatch } = usePage();
   const act = useAct();
-  const node = useView(({ world }) => world?.nodes[name]);
+  // The ring shows no disk writes, and its timers redraw on their own.
+  const node = usePicture(
+    ({ nodes }) => nodes[name] && { ...withoutTimer(nodes[name]), write: null },
+  );
   const isPressed = useView(({ selectedNode }) => selectedNode === name);
   const isInLab = useView(({ route, embed }) => route.screen === "lab" && embed === null);
   // The board of a partition's group has this button in each row, where it covers no label.
@@ -45,7 +50,7 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
       (state.followed === null || state.embed?.includes("partitions") === false),
   );
   const leads = useView(({ world }) => world?.partitions[partition ?? ""]?.leader === name);
-  if (node === undefined) return null;
+  if (!node) return null;
 
   const select = (): void => {
     const { kind } = store.getState().selection ?? {};
@@ -78,7 +83,7 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
       layout={{ ...layout, labelRise }}
       lines={linesOf(node, leads, room, props)}
       footer={isButtonApart ? null : restart}
-      showsTimer={!isReplica}
+      timer={isReplica ? null : <Timer name={name} radius={outline} />}
       figure={
         isReplica ? (
           <Replica
@@ -114,6 +119,11 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
     </RingNode>
   );
 });
+
+function Timer({ name, radius }: { readonly name: string; readonly radius: number }): ReactNode {
+  const node = useView(({ world }) => world?.nodes[name]);
+  return node && <TimerRing node={node} radius={radius} />;
+}
 
 /** At most `room` lines. In a crowded ring, only the leader has a term, and a plain follower has no label. */
 function linesOf(

@@ -13,7 +13,7 @@ import { tenths } from "./group.ts";
 import type { Member } from "./group.ts";
 import { detailLine, roleLine, termLine } from "./memberWords.ts";
 import type { Situation } from "./memberWords.ts";
-import { labelPlace, RingNode } from "./RingNode.tsx";
+import { labelPlace, RingNode, TimerRing } from "./RingNode.tsx";
 
 interface MemberNodeProps {
   readonly member: Member;
@@ -46,7 +46,7 @@ export function MemberNode(props: MemberNodeProps): ReactNode {
       layout={layout}
       lines={lines.slice(0, lineCount)}
       footer={timer && <TimeLeft timer={timer} isRoomy={narrowest >= 8.5 * text} />}
-      showsTimer={showsTimer}
+      timer={showsTimer ? <TimerRing node={member} radius={layout.outline} /> : null}
     >
       {diskHeight === 0 ? null : (
         <Disk

@@ -22,7 +22,8 @@ interface RingNodeProps {
   readonly lines: readonly Wording[];
   /** The end of the label. */
   readonly footer?: ReactNode;
-  readonly showsTimer: boolean;
+  /** A `TimerRing`, or null. */
+  readonly timer: ReactNode;
   /** Replaces the Raft node's circle. */
   readonly figure?: ReactNode;
   readonly onSelect?: (() => void) | undefined;
@@ -33,11 +34,10 @@ interface RingNodeProps {
 
 /** A node with its election timer and its label. */
 export function RingNode(props: RingNodeProps): ReactNode {
-  const { node, seat, layout, lines, footer, showsTimer, figure, children } = props;
+  const { node, seat, layout, lines, footer, timer, figure, children } = props;
   const { text, large } = useSceneBox();
   const { name, role, term } = node;
   const isDrafted = useView(({ cutDraft }) => cutDraft?.includes(name) ?? false);
-  const hasTimer = showsTimer && (node.timer ?? node.pausedTimer) !== null;
   const isRoomy = layout.seats.every(({ labelWidth }) => labelWidth >= 7 * large);
   const reach = layout.outline + 4;
   return (
@@ -53,7 +53,7 @@ export function RingNode(props: RingNodeProps): ReactNode {
         onSelect={props.onSelect}
         isPressed={props.isPressed}
       >
-        {hasTimer ? <TimerRing node={node} radius={layout.outline} /> : null}
+        {timer}
         {isDrafted ? <circle className="cluster-wall" r={reach} /> : null}
         {figure ?? (
           <RaftNode
@@ -124,13 +124,14 @@ export function labelPlace(
 const RING_STEPS = 400;
 
 /** The arc is the time left, and a full ring is the longest possible timeout. */
-function TimerRing({ node, radius }: { node: NodeView; radius: number }): ReactNode {
+export function TimerRing({ node, radius }: { node: NodeView; radius: number }): ReactNode {
   const arc = useRef<SVGCircleElement>(null);
   useReadout((nowUs) => {
     const offset = `${1 - Math.round(timerFraction(node, nowUs) * RING_STEPS) / RING_STEPS}`;
     const style = arc.current?.style;
     if (style !== undefined && style.strokeDashoffset !== offset) style.strokeDashoffset = offset;
   });
+  if ((node.timer ?? node.pausedTimer) === null) return null;
   return (
     <g className="cluster-timer" strokeWidth={Math.max(3, radius / 10)}>
       <circle r={radius} />

@@ -1,6 +1,6 @@
 import { METADATA_LOG } from "@chronik/core/view";
 import type { PartitionView, WorldView } from "@chronik/core/view";
-import { Fragment, useMemo, useState } from "react";
+import { Fragment, useMemo, useRef } from "react";
 import type { ReactNode } from "react";
 import { isInternal } from "../../controls/command/partitionCommands.ts";
 import { WhyButton } from "../../controls/WhyButton.tsx";
@@ -11,8 +11,10 @@ import { Drawing } from "../marks/Drawing.tsx";
 import { EmptyScene } from "../marks/EmptyScene.tsx";
 import { Label, Span } from "../marks/Label.tsx";
 import { runningText } from "../partition/producerPicture.ts";
+import { usePicture } from "../partition/usePicture.ts";
 import type { SceneProps } from "../scene.ts";
 import { SceneBoxContext, useSceneBox } from "../sceneBox.ts";
+import { withoutTimers } from "../withoutTimers.ts";
 import { Caption } from "./Caption.tsx";
 import { CloseUp } from "./CloseUp.tsx";
 import { DiskContents } from "./DiskContents.tsx";
@@ -221,19 +223,13 @@ function partitionOf(
 
 /** A keyframe may lack this log's write paths. The last complete picture then stays while the user scrubs. */
 function useDiskWorld(log: string): DiskWorld | null {
-  const nodes = useView((state) => state.world?.nodes);
-  const writePaths = useView((state) => state.world?.writePaths);
-  const diskFaults = useView((state) => state.world?.diskFaults);
-  const logs = useView((state) => state.world?.logs);
-  const world = useMemo(() => {
-    const isComplete = Object.values(writePaths ?? {})[0]?.log === log;
-    return isComplete && writePaths && nodes && diskFaults && logs
-      ? { nodes, writePaths, diskFaults, logs }
-      : null;
-  }, [nodes, writePaths, diskFaults, logs, log]);
-  const [last, setLast] = useState(world);
-  if (world !== null && world !== last) setLast(world);
-  return world ?? last;
+  const last = useRef<DiskWorld | null>(null);
+  return usePicture((world) => {
+    const { writePaths, diskFaults, logs } = world;
+    if (Object.values(writePaths)[0]?.log === log)
+      last.current = { nodes: withoutTimers(world), writePaths, diskFaults, logs };
+    return last.current;
+  });
 }
 
 type DiskWorld = Pick<WorldView, "nodes" | "writePaths" | "diskFaults" | "logs">;

@@ -1,4 +1,6 @@
+import { isEqual } from "@chronik/core/base";
 import type { NodeView, PartitionView } from "@chronik/core/view";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { conditionText } from "../marks/condition.ts";
 import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
@@ -46,7 +48,9 @@ export function Heading({ layout, node, partition }: HeadingProps): ReactNode {
 }
 
 /** The names of the three places. */
-export function ColumnNames({ layout }: Pick<HeadingProps, "layout">): ReactNode {
+export const ColumnNames = memo(function ColumnNames({
+  layout,
+}: Pick<HeadingProps, "layout">): ReactNode {
   const { small, text, large } = useSceneBox();
   const { heads, isRoomy } = layout;
   const columns = [
@@ -71,4 +75,4 @@ export function ColumnNames({ layout }: Pick<HeadingProps, "layout">): ReactNode
         </Label>
       ),
   );
-}
+}, isEqual);

@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Cell } from "../marks/Cell.tsx";
@@ -21,7 +23,13 @@ interface RowProps {
 }
 
 /** One node's process memory, page cache and disk, and the calls between them. */
-export function Row({ row, band, layout, isPresent, invites }: RowProps): ReactNode {
+export const Row = memo(function Row({
+  row,
+  band,
+  layout,
+  isPresent,
+  invites,
+}: RowProps): ReactNode {
   const { small } = useSceneBox();
   const { memory, cache, disk } = layout;
   const { node, wipe } = row;
@@ -98,7 +106,7 @@ export function Row({ row, band, layout, isPresent, invites }: RowProps): ReactN
       </g>
     </g>
   );
-}
+}, isEqual);
 
 interface TokenCellProps {
   readonly token: Token;
@@ -106,7 +114,7 @@ interface TokenCellProps {
   readonly damage: DiskRow["damage"];
 }
 
-function TokenCell({ token, rect, damage }: TokenCellProps): ReactNode {
+const TokenCell = memo(function TokenCell({ token, rect, damage }: TokenCellProps): ReactNode {
   const { look, text, hue, mark } = token;
   const { x, y, width, height } = rect;
   const isDamaged = look === "damaged";
@@ -135,7 +143,7 @@ function TokenCell({ token, rect, damage }: TokenCellProps): ReactNode {
       ) : null}
     </g>
   );
-}
+}, isEqual);
 
 interface WordsProps {
   readonly rect: Rect;

@@ -25,6 +25,9 @@ interface LadderProps {
 const polyline = line().digits(1);
 const pathOf = (...lines: readonly Point[][]): string => lines.map((one) => polyline(one)).join("");
 const translate = ([x, y]: Point): string => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
+/** A tick keeps its elements while the axis moves on. */
+const ruleKey = ({ kind, label }: Rule, index: number): string | number =>
+  kind === "tick" ? label : index;
 
 /** The space-time diagram, as part of an SVG: a line per node or client, with the messages between them. */
 export const Ladder = memo(function Ladder({ model, frame, borders, lit }: LadderProps): ReactNode {
@@ -40,7 +43,7 @@ export const Ladder = memo(function Ladder({ model, frame, borders, lit }: Ladde
   return (
     <g className="ladder">
       {rules.map((rule, at) => (
-        <RuleLine key={at} rule={rule} frame={frame} />
+        <RuleLine key={ruleKey(rule, at)} rule={rule} frame={frame} />
       ))}
       {spans.map((span, at) => (
         <Stretch key={span.id ?? at} span={span} frame={frame} isLit={isLit(span.ref)} />
@@ -141,7 +144,7 @@ const Arrow = memo(function Arrow(props: ArrowShape & { readonly isLit: boolean 
   );
 }, isEqual);
 
-function PlacedGlyph({ message, glyph }: ArrowShape): ReactNode {
+const PlacedGlyph = memo(function PlacedGlyph({ message, glyph }: ArrowShape): ReactNode {
   const { kind, isResponse, isRejected = false, fate, fault, title, ref } = message;
   return glyph === null ? null : (
     <g transform={translate(glyph)} data-ref={ref}>
@@ -157,7 +160,7 @@ function PlacedGlyph({ message, glyph }: ArrowShape): ReactNode {
       />
     </g>
   );
-}
+}, isEqual);
 
 /** Lanes that are closer than this put their captions on alternate lines. */
 export const CAPTION_GAP_MIN = 70;
@@ -200,14 +203,20 @@ function Mark({ mark, frame }: { readonly mark: LaneMark; readonly frame: Frame 
   );
 }
 
-function RuleLine({ rule, frame }: { readonly rule: Rule; readonly frame: Frame }): ReactNode {
+const RuleLine = memo(function RuleLine({
+  rule,
+  frame,
+}: {
+  readonly rule: Rule;
+  readonly frame: Frame;
+}): ReactNode {
   const { kind, at, tone } = rule;
   if (kind !== "tick" && tone !== "bad") return null;
   const ends = [frame.start, frame.end].map((across): Point =>
     frame.horizontalLength === null ? [across, at] : [at, across],
   );
   return <path className={kind === "tick" ? "stroke-hair" : "stroke-bad w15"} d={pathOf(ends)} />;
-}
+}, isEqual);
 
 interface RulesProps {
   readonly rules: readonly Rule[];
@@ -219,10 +228,17 @@ const LINE_HEIGHT = 19;
 /** Times go to the left of the lanes, and events over them. */
 function SideLabels({ rules, frame: { start, size } }: RulesProps): ReactNode {
   let y = Infinity;
-  return rules.toReversed().map(({ kind, at, label, tone, isStrong }, index) => {
+  return rules.toReversed().map((rule, index) => {
+    const { kind, at, label, tone, isStrong } = rule;
     if (kind !== "event")
       return (
-        <Label key={index} x={0} y={at} tone={isStrong ? "ink" : "quiet"} isStrong={isStrong}>
+        <Label
+          key={ruleKey(rule, index)}
+          x={0}
+          y={at}
+          tone={isStrong ? "ink" : "quiet"}
+          isStrong={isStrong}
+        >
           {label}
         </Label>
       );

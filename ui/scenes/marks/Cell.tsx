@@ -1,3 +1,4 @@
+import { isEqual } from "@chronik/core/base";
 import { memo } from "react";
 import type { ReactNode } from "react";
 import { useSceneBox } from "../sceneBox.ts";
@@ -59,7 +60,7 @@ export const Cell = memo(function Cell(props: CellProps): ReactNode {
       <CellText {...props} room={width - (look === "unsynced" ? 2 * rim : 0) - rim} />
     </g>
   );
-});
+}, isEqual);
 
 function CellText(props: CellProps & { readonly room: number }): ReactNode {
   const { width, height, room, text = "", prefix = "", note = "" } = props;

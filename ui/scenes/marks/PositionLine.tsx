@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { useSceneBox } from "../sceneBox.ts";
 import { Label, Span } from "./Label.tsx";
@@ -23,7 +25,7 @@ interface PositionLineProps {
 const WAS_EM = 4.6;
 
 /** A commit index, a high watermark or a consumer's position. It slides when it moves. */
-export function PositionLine(props: PositionLineProps): ReactNode {
+export const PositionLine = memo(function PositionLine(props: PositionLineProps): ReactNode {
   const { x, y, toY, label, tone = "ink", mark } = props;
   const { width, text } = useSceneBox();
   const [left, right] = props.within ?? [0, width];
@@ -74,4 +76,4 @@ export function PositionLine(props: PositionLineProps): ReactNode {
       </g>
     </g>
   );
-}
+}, isEqual);

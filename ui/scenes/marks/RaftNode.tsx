@@ -1,3 +1,4 @@
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { Crown } from "./Crown.tsx";
 import type { Condition } from "./condition.ts";
@@ -20,7 +21,7 @@ interface RaftNodeProps {
 }
 
 /** A Raft node is a circle, and the leader wears a crown. */
-export function RaftNode(props: RaftNodeProps): ReactNode {
+export const RaftNode = memo(function RaftNode(props: RaftNodeProps): ReactNode {
   const { x, y, radius, name, text = name, role = "follower", condition = "up", term } = props;
   const isAlive = condition === "up" || condition === "paused";
   const hasCrown = isAlive && (role === "leader" || role === "controller");
@@ -41,4 +42,4 @@ export function RaftNode(props: RaftNodeProps): ReactNode {
       <NodeFace text={text} condition={condition} half={radius} />
     </g>
   );
-}
+});

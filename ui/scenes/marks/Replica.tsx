@@ -1,3 +1,4 @@
+import { memo } from "react";
 import type { ReactNode } from "react";
 import type { Condition } from "./condition.ts";
 import { NodeFace } from "./NodeFace.tsx";
@@ -18,7 +19,7 @@ interface ReplicaProps {
 }
 
 /** A replica is a square: solid with a pennant for the partition leader, outlined for a follower. */
-export function Replica(props: ReplicaProps): ReactNode {
+export const Replica = memo(function Replica(props: ReplicaProps): ReactNode {
   const { x, y, size, name, text = name, isLeader, condition = "up" } = props;
   const half = size / 2;
   const isAlive = condition === "up" || condition === "paused";
@@ -34,4 +35,4 @@ export function Replica(props: ReplicaProps): ReactNode {
       <NodeFace text={text} condition={condition} half={half} />
     </g>
   );
-}
+});

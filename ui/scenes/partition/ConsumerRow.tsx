@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
 import { Actionable } from "../marks/Actionable.tsx";
@@ -20,7 +22,11 @@ interface ConsumerRowProps {
 const GONE = phrase("bad", "read, but no longer in the log", "no longer in the log", "gone");
 
 /** The records that a consumer has read, under their offsets, and its position. */
-export function ConsumerRow({ consumer, layout, columns }: ConsumerRowProps): ReactNode {
+export const ConsumerRow = memo(function ConsumerRow({
+  consumer,
+  layout,
+  columns,
+}: ConsumerRowProps): ReactNode {
   const { width, text: em } = useSceneBox();
   const { client, cells, position, source, status } = consumer;
   const { pill, y, cellHeight, positionY, hasCaption } = layout;
@@ -76,4 +82,4 @@ export function ConsumerRow({ consumer, layout, columns }: ConsumerRowProps): Re
       )}
     </>
   );
-}
+}, isEqual);

@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
 import { Actionable } from "../marks/Actionable.tsx";
@@ -33,7 +35,7 @@ interface ReplicaRowProps {
   readonly watermarkToY: number;
 }
 
-export function ReplicaRow(props: ReplicaRowProps): ReactNode {
+export const ReplicaRow = memo(function ReplicaRow(props: ReplicaRowProps): ReactNode {
   const { replica, y, hasCaptions, row, columns, outlinedTo, watermark, watermarkToY } = props;
   const { node, condition, isIsolated, hasPennant, title, cells, spans, endOffset, lab } = replica;
   const lag = lab?.lag ?? [];
@@ -130,7 +132,7 @@ export function ReplicaRow(props: ReplicaRowProps): ReactNode {
       )}
     </g>
   );
-}
+}, isEqual);
 
 /** The partition leader's row is above, so the fetch points up and the response points down. */
 function Exchange({

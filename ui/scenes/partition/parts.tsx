@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
 import { Cell } from "../marks/Cell.tsx";
@@ -24,14 +26,18 @@ interface FittedProps {
 }
 
 /** The longest wording of a phrase that fits, or nothing. */
-export function Fitted({ phrase, isSmall = false, ...label }: FittedProps): ReactNode {
+export const Fitted = memo(function Fitted({
+  phrase,
+  isSmall = false,
+  ...label
+}: FittedProps): ReactNode {
   const { small, text } = useSceneBox();
   return (
     <Label {...label} size={isSmall ? small : text} tone={phrase.tone} isCode={phrase.isCode}>
       <Fitting texts={[...phrase.texts, ""]} />
     </Label>
   );
-}
+}, isEqual);
 
 /** The same as one of several lines of a label. */
 export function FittedLine(props: {
@@ -108,7 +114,13 @@ interface CellsProps {
   readonly outlinedTo?: number;
 }
 
-export function Cells({ cells, columns, y, height, outlinedTo = 0 }: CellsProps): ReactNode {
+export const Cells = memo(function Cells({
+  cells,
+  columns,
+  y,
+  height,
+  outlinedTo = 0,
+}: CellsProps): ReactNode {
   const areaOf = (offset: number): Area => ({
     x: cellX(columns, offset),
     y,
@@ -137,10 +149,14 @@ export function Cells({ cells, columns, y, height, outlinedTo = 0 }: CellsProps)
         ))}
     </>
   );
-}
+}, isEqual);
 
 /** The word "offset" goes left of the numbers if `hasRoomLeft`, and otherwise into the first column. */
-export function Offsets(props: { columns: Columns; y: number; hasRoomLeft: boolean }): ReactNode {
+export const Offsets = memo(function Offsets(props: {
+  columns: Columns;
+  y: number;
+  hasRoomLeft: boolean;
+}): ReactNode {
   const { columns, y, hasRoomLeft } = props;
   const { small } = useSceneBox();
   return (
@@ -165,4 +181,4 @@ export function Offsets(props: { columns: Columns; y: number; hasRoomLeft: boole
       })}
     </g>
   );
-}
+}, isEqual);

@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { CSSProperties, ReactNode } from "react";
 import { Cell } from "../marks/Cell.tsx";
 import { Fitting, Label, Line } from "../marks/Label.tsx";
@@ -6,7 +8,7 @@ import { useSceneBox } from "../sceneBox.ts";
 import type { PlacedChip } from "./placeChips.ts";
 
 /** Entries and votes are cells, and messages are pills. */
-export function ChipMark({ chip }: { readonly chip: PlacedChip }): ReactNode {
+export const ChipMark = memo(function ChipMark({ chip }: { readonly chip: PlacedChip }): ReactNode {
   const { texts, notes, color, look, rect } = chip;
   const { small, text, large } = useSceneBox();
   const mark = chip.mark === "" ? undefined : chip.mark;
@@ -46,4 +48,4 @@ export function ChipMark({ chip }: { readonly chip: PlacedChip }): ReactNode {
       </Label>
     </g>
   );
-}
+}, isEqual);

@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import type { LogRowView, NodeView } from "@chronik/core/view";
 import { scaleLinear } from "d3-scale";
@@ -23,7 +25,11 @@ interface DestinationsProps {
 }
 
 /** The disk, the network and the state machine. The chips are drawn on top. */
-export function Destinations({ log, peers, layout }: DestinationsProps): ReactNode {
+export const Destinations = memo(function Destinations({
+  log,
+  peers,
+  layout,
+}: DestinationsProps): ReactNode {
   const { small, text } = useSceneBox();
   const { disk, network, machine } = layout;
   const size = disk.height >= 9 * small ? text : small;
@@ -48,7 +54,7 @@ export function Destinations({ log, peers, layout }: DestinationsProps): ReactNo
       </Label>
     </>
   );
-}
+}, isEqual);
 
 function Peers({ peers, room }: { readonly peers: readonly Peer[]; readonly room: Rect }) {
   const { small, text } = useSceneBox();

@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { Arrow } from "../marks/Arrow.tsx";
 import { Fitting, Label } from "../marks/Label.tsx";
@@ -13,7 +15,9 @@ interface PartsProps {
 }
 
 /** The Ready with its five parts, and the way from each to its destination. The chips are drawn on top. */
-export function Parts(props: PartsProps & { readonly isRouteHidden: boolean }): ReactNode {
+export const Parts = memo(function Parts(
+  props: PartsProps & { readonly isRouteHidden: boolean },
+): ReactNode {
   const { picture, layout, isRouteHidden } = props;
   const { small, text } = useSceneBox();
   const { ready, parts, isWide } = layout;
@@ -66,7 +70,7 @@ export function Parts(props: PartsProps & { readonly isRouteHidden: boolean }): 
       {cache === null ? null : <PageCache words={cache} picture={picture} layout={layout} />}
     </>
   );
-}
+}, isEqual);
 
 /** Solid where the part has traveled, and dotted where it has yet to go. */
 function Way({ name, picture, layout }: PartsProps & { readonly name: PartName }): ReactNode {

@@ -6,8 +6,10 @@ import { useView } from "../../pageContext.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Drawing } from "../marks/Drawing.tsx";
 import { Fitting, Label, Span } from "../marks/Label.tsx";
+import { usePicture } from "../partition/usePicture.ts";
 import type { SceneProps } from "../scene.ts";
 import { useSceneBox } from "../sceneBox.ts";
+import { withoutTimers } from "../withoutTimers.ts";
 import { Aside, DenialReason, EntryNames } from "./Aside.tsx";
 import { asideLines, recoveredSince } from "./asideLines.ts";
 import { Barrier, DiskFaults } from "./Barrier.tsx";
@@ -30,7 +32,7 @@ export function ReadyScene({ spec, before, isAnswerHidden }: SceneProps<ReadySpe
   const box = useSceneBox();
   const name = useView((state) => spec.node ?? state.selectedNode);
   const ready = useView((state) => state.world?.readies[name]);
-  const nodes = useView((state) => state.world?.nodes);
+  const nodes = usePicture(withoutTimers);
   const logs = useView((state) => state.world?.logs);
   // A string, because a selector must not return a new array.
   const asking = useView(({ world }) => (world === null ? "" : askingNodes(name, world).join()));

@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { READY_STAGE_TITLES } from "@chronik/core/view";
 import { useAct, useNodeId, useView } from "../../pageContext.ts";
@@ -25,7 +27,13 @@ const STATE_WORDS = { todo: "", here: ", current", done: ", done", crashed: ", i
 const STEP_EM = 5.4;
 
 /** The five steps of the loop. Each holds or releases the node: in a lesson through a menu, and in the Lab at once. */
-export function Steps({ node, steps, loop, isLab, layout }: StepsProps): ReactNode {
+export const Steps = memo(function Steps({
+  node,
+  steps,
+  loop,
+  isLab,
+  layout,
+}: StepsProps): ReactNode {
   const { small, large } = useSceneBox();
   const { isWide, isNameBelow, stepRadius: radius } = layout;
   const size = isWide ? large + (isNameBelow ? 3 : -1) : small;
@@ -97,7 +105,7 @@ export function Steps({ node, steps, loop, isLab, layout }: StepsProps): ReactNo
       })}
     </>
   );
-}
+}, isEqual);
 
 /** A pause sign in front of the step, where the loop stops. */
 function HoldBadge({ radius }: { readonly radius: number }): ReactNode {

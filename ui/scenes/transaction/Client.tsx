@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Arrow } from "../marks/Arrow.tsx";
@@ -16,7 +18,7 @@ interface ClientProps {
 }
 
 /** A producer or a consumer, with its setting above its status and records. */
-export function Client({ client, area, gap }: ClientProps): ReactNode {
+export const Client = memo(function Client({ client, area, gap }: ClientProps): ReactNode {
   const { text: em } = useSceneBox();
   const { role, name, setting, status, records, epoch, isZombie, links } = client;
   const hasRole = area.width >= 24 * em;
@@ -104,4 +106,4 @@ export function Client({ client, area, gap }: ClientProps): ReactNode {
       ))}
     </g>
   );
-}
+}, isEqual);

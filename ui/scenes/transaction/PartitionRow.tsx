@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
 import { PositionLine } from "../marks/PositionLine.tsx";
@@ -17,15 +19,13 @@ interface RowProps {
   readonly place: RowLayout;
 }
 
-export function PartitionRow({
-  row,
-  place,
-  layout,
-}: RowProps & { readonly layout: TransactionLayout }): ReactNode {
+export const PartitionRow = memo(function PartitionRow(
+  props: RowProps & Pick<TransactionLayout, "nodeX" | "nodeSize" | "isWide">,
+): ReactNode {
+  const { row, place, nodeX, nodeSize, isWide } = props;
   const { text: em } = useSceneBox();
   const { name, leader, note, cells, stableOffset } = row;
   const { columns, cellY, cellHeight } = place;
-  const { nodeX, nodeSize, isWide } = layout;
   const y = cellY + cellHeight / 2 + 0.18 * nodeSize;
   const offsetsY = cellY + cellHeight + 0.8 * em;
   const names = phrase("ink", name, `…${name.slice(name.lastIndexOf("-"))}`);
@@ -61,7 +61,7 @@ export function PartitionRow({
       {leader === null ? null : <Positions row={row} place={place} />}
     </g>
   );
-}
+}, isEqual);
 
 /** The last stable offset, and the high watermark while it is ahead. */
 function Positions({ row, place }: RowProps): ReactNode {

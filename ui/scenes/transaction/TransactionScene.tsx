@@ -34,6 +34,7 @@ export function TransactionScene({ spec, before }: SceneProps<TransactionSpec>):
   const first = Math.max(0, whole.rows.findIndex(({ name }) => name === selected) + 1 - fitting);
   const picture = { ...whole, rows: whole.rows.slice(first, first + fitting) };
   const layout = transactionLayout(box, picture);
+  const { nodeX, nodeSize, isWide } = layout;
   const client = (one: ClientPicture): ReactNode => {
     const area = layout.clients.get(one);
     return area && <Client key={one.key} client={one} area={area} gap={layout.gap} />;
@@ -44,7 +45,12 @@ export function TransactionScene({ spec, before }: SceneProps<TransactionSpec>):
       {picture.producers.map(client)}
       <rect className="partition-band" {...layout.topic} rx={10} />
       {picture.rows.map((row, at) => (
-        <PartitionRow key={row.name} row={row} place={layout.rows[at]!} layout={layout} />
+        <PartitionRow
+          key={row.name}
+          row={row}
+          place={layout.rows[at]!}
+          {...{ nodeX, nodeSize, isWide }}
+        />
       ))}
       {picture.consumers.map(client)}
       <Messages picture={picture} layout={layout} />

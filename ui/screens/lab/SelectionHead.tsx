@@ -1,3 +1,5 @@
+import { isEqual } from "@chronik/core/base";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { leaveSelection } from "../../controls/command/perform.ts";
 import { openOverlay } from "../../controls/gesture/overlay.ts";
@@ -116,7 +118,7 @@ interface SwitchProps {
   readonly label?: string | undefined;
 }
 
-function Switch({ to, isOn, text, label }: SwitchProps): ReactNode {
+const Switch = memo(function Switch({ to, isOn, text, label }: SwitchProps): ReactNode {
   const { dispatch } = usePage();
   return (
     <button
@@ -130,4 +132,4 @@ function Switch({ to, isOn, text, label }: SwitchProps): ReactNode {
       {text}
     </button>
   );
-}
+}, isEqual);
