@@ -22,6 +22,12 @@ function framesInASecond(page: Page): Promise<number> {
   });
 }
 
+function afterFrames(page: Page, frames: number): Promise<void> {
+  return page.evaluate(async (count) => {
+    for (let frame = 0; frame < count; frame++) await new Promise(requestAnimationFrame);
+  }, frames);
+}
+
 test("a paused Lab and an open question request no frames", async ({ cluster, page }) => {
   await cluster.open("?seed=1042&paused=1");
   await page.keyboard.press("Space");
@@ -55,9 +61,7 @@ test("an idle cluster plays with a layout in less than one frame of ten", async 
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("Performance.enable");
   const layoutsAfter = async (frames: number): Promise<number> => {
-    await page.evaluate(async (count) => {
-      for (let frame = 0; frame < count; frame++) await new Promise(requestAnimationFrame);
-    }, frames);
+    await afterFrames(page, frames);
     const { metrics } = await devtools.send("Performance.getMetrics");
     return metrics.find(({ name }) => name === "LayoutCount")!.value;
   };
@@ -68,3 +72,53 @@ test("an idle cluster plays with a layout in less than one frame of ten", async 
   expect(((await layoutsAfter(FRAMES)) - before) / FRAMES).toBeLessThan(0.1);
   await expect(clock).toHaveText(/^\d+\.\d s$/);
 });
+
+interface Fiber {
+  readonly type: unknown;
+  readonly flags: number;
+  readonly child: Fiber | null;
+  readonly sibling: Fiber | null;
+  readonly alternate: Fiber | null;
+}
+
+/** Runs in the page. Counts the renders of components, through the hook of React's developer tools. */
+function countRenders(): void {
+  const PERFORMED_WORK = 1;
+  const rendersIn = (fiber: Fiber | null): number =>
+    fiber === null
+      ? 0
+      : Number(typeof fiber.type === "function" && (fiber.flags & PERFORMED_WORK) !== 0) +
+        (fiber.child === fiber.alternate?.child ? 0 : rendersIn(fiber.child)) +
+        rendersIn(fiber.sibling);
+  const hook = {
+    renders: 0,
+    supportsFiber: true,
+    inject: () => 1,
+    onCommitFiberRoot(_: number, { current }: { current: Fiber }): void {
+      hook.renders += rendersIn(current);
+    },
+  };
+  Object.assign(window, { __REACT_DEVTOOLS_GLOBAL_HOOK__: hook });
+}
+
+/** The limits are per frame, and about twice the usual count. */
+for (const [scene, rendersMax] of Object.entries({ disk: 2, ready: 4 })) {
+  test(`heartbeats do not redraw the ring's nodes or the whole ${scene} scene`, async ({
+    cluster,
+    page,
+  }) => {
+    await page.addInitScript(fixFrameRate);
+    await page.addInitScript(countRenders);
+    await cluster.open(`?seed=1042&paused=1&select=${scene}:n1`);
+    await expect(page.locator(`[data-scene=${scene}] .scene-drawing`)).toBeVisible();
+    await page.getByRole("button", { name: "Play", exact: true }).click();
+    const rendersAfter = async (frames: number): Promise<number> => {
+      await afterFrames(page, frames);
+      return page.evaluate<number>("__REACT_DEVTOOLS_GLOBAL_HOOK__.renders");
+    };
+    const before = await rendersAfter(60);
+    const perFrame = ((await rendersAfter(FRAMES)) - before) / FRAMES;
+    expect(perFrame).toBeGreaterThan(0);
+    expect(perFrame).toBeLessThan(rendersMax);
+  });
+}

@@ -1,3 +1,4 @@
+import { isEqual } from "@chronik/core/base";
 import type { LogHeadView, LogRowView, WorldView } from "@chronik/core/view";
 import { Fragment, memo, useMemo } from "react";
 import type { CSSProperties, ReactNode } from "react";
@@ -98,10 +99,11 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
   const columns =
     fixedCount === null ? lastColumns(last, count) : foldedColumns(last, count, head, rows);
   const words = useMemo(() => wordsOf(head), [head]);
-  const wordOf = (row: LogRowView, column: LogColumn): string => {
+  const wordOf = (row: LogRowView, { from, to }: LogColumn): string => {
+    const column = { from, to: Math.min(to, row.lastIndex) };
     // The first screen has words enough, so it names only the leader's newer entries.
     const isBare = head.recent?.isSetup && (row !== guide || (column.from === 1 && column.to > 1));
-    return isBare ? "" : columnWord(row, column, head, words);
+    return isBare || column.to < from ? "" : columnWord(row, column, head, words);
   };
   const newest = guide?.lastIndex ?? 0;
   return (
@@ -138,7 +140,7 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
           key={row.node}
           row={row}
           columns={columns}
-          wordOf={(column) => wordOf(row, column)}
+          words={columns.map((column) => wordOf(row, column))}
           namesTerms={isFull && row === guide}
           emptyText={isAlone ? "No Raft log" : "empty"}
         />
@@ -196,12 +198,13 @@ function Range({ from, to }: LogColumn): ReactNode {
 interface RowProps {
   readonly row: LogRowView;
   readonly columns: readonly LogColumn[];
-  readonly wordOf: (column: LogColumn) => string;
+  /** The word for the node's part of each column. */
+  readonly words: readonly string[];
   readonly namesTerms: boolean;
   readonly emptyText: string;
 }
 
-function Row({ row, columns, wordOf, namesTerms, emptyText }: RowProps): ReactNode {
+const Row = memo(function Row({ row, columns, words, namesTerms, emptyText }: RowProps): ReactNode {
   const { node, lastIndex } = row;
   const select = useSelect();
   const truncation = useView(({ world }) => recentTruncation(row, world));
@@ -228,10 +231,10 @@ function Row({ row, columns, wordOf, namesTerms, emptyText }: RowProps): ReactNo
         </span>
       ) : (
         <div className="board-entries">
-          {columns.map((column) => (
+          {columns.map((column, at) => (
             <Fragment key={column.to}>
               <HiddenEntries row={row} from={column.from} to={Math.min(column.to, lastIndex) - 1} />
-              <Entries row={row} column={column} wordOf={wordOf} />
+              <Entries row={row} column={column} word={words[at]!} />
             </Fragment>
           ))}
           {hasSnapshot ? <Snapshot node={node} columns={columns} /> : null}
@@ -251,7 +254,7 @@ function Row({ row, columns, wordOf, namesTerms, emptyText }: RowProps): ReactNo
       {namesTerms && note === null ? <Terms row={row} columns={columns} /> : null}
     </div>
   );
-}
+}, isEqual);
 
 /** The entries that have no cell of their own, for screen readers. */
 function HiddenEntries({ row, from, to }: Pick<RowProps, "row"> & LogColumn): ReactNode {
@@ -277,8 +280,8 @@ function recentTruncation({ history }: LogRowView, world: WorldView | null): num
 function Entries({
   row,
   column,
-  wordOf,
-}: Pick<RowProps, "row" | "wordOf"> & { readonly column: LogColumn }): ReactNode {
+  word,
+}: Pick<RowProps, "row"> & { readonly column: LogColumn; readonly word: string }): ReactNode {
   const { from } = column;
   const to = Math.min(column.to, row.lastIndex);
   const brush = { "data-ref": `entry:${Math.max(from, to)}` };
@@ -319,7 +322,7 @@ function Entries({
     >
       {isCompacted ? "S" : term === 0 ? "…" : `${isOneTerm(row, from, to) ? "" : "≤"}${term}`}
       {!isNamed ? (
-        <small className="entry-name cut-short">{wordOf({ from, to }).replace("isr", "ISR")}</small>
+        <small className="entry-name cut-short">{word.replace("isr", "ISR")}</small>
       ) : cell === undefined ? null : (
         <EntryName cell={cell} />
       )}

@@ -76,12 +76,8 @@ export function Bytes({ node, item, selected, onSelect }: BytesProps): ReactNode
         <dl>
           {fields
             .toSorted((one, other) => Number(isFraming(one)) - Number(isFraming(other)))
-            .map((field) => (
-              <div
-                key={field.position}
-                className={paint(field)}
-                onPointerEnter={() => setHovered(field)}
-              >
+            .map((field, at) => (
+              <div key={at} className={paint(field)} onPointerEnter={() => setHovered(field)}>
                 <dt>{field.name}</dt>
                 <dd>{field.value}</dd>
               </div>
