@@ -59,7 +59,7 @@ Builds the page and measures it in a headless Chromium.
   --quick     watch the heap for one minute instead of ten
   --events N  number of events in the scrubbed run (default: 1000000)
   --dist DIR  measure an existing build
-  --base DIR  compare the frames with those of another build
+  --base DIR  compare frames and lab with another build
   --json      print JSON instead of a table
 `;
 
@@ -78,7 +78,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   frames: ({ browser, server, base }) => measureFrames(browser, server.origin, base?.origin),
   story: ({ browser, server }) => measureStory(browser, server.origin),
   scenes: ({ browser, server }) => measureScenes(browser, server.origin),
-  lab: ({ browser, server }) => measureLab(browser, server.origin),
+  lab: ({ browser, server, base }) => measureLab(browser, server.origin, base?.origin),
   paper: ({ browser, server }) => measurePaper(browser, server.origin),
   lectures: ({ browser, server }) => measureLectures(browser, server.origin),
   experiments: ({ browser, server }) => measureExperiments(browser, server.origin),

@@ -1,9 +1,8 @@
 import type { Browser, Page } from "@playwright/test";
 import { median, sum } from "d3-array";
-import { emptyLogs } from "../../../core/sim/paperScripts.ts";
-import { scriptedRun } from "../../../core/sim/story/scriptedRun.ts";
 import { fixFrameRate } from "../../../e2e/frameRate.ts";
 import { leader, openWindow, play, watch } from "./pageBrowser.ts";
+import { paperWithProducer } from "./pagePaper.ts";
 import { linkTo } from "./pageRuns.ts";
 import type { Figure } from "./pageTable.ts";
 
@@ -19,7 +18,7 @@ export async function measureFrames(
   origin: string,
   baseline: string | undefined,
 ): Promise<readonly Figure[]> {
-  const paper = scriptedRun(`${emptyLogs(5)}\nrun 3s\nstartProducer c2 orders recordsPerSecond=1`);
+  const paper = paperWithProducer();
   const paths = { Lab: LAB, "Raft as in the paper": linkTo(paper.run, paper.endsAtUs) };
   const figures: Figure[] = [];
   for (const [name, path] of Object.entries(paths)) {

@@ -1,14 +1,20 @@
 import type { Browser } from "@playwright/test";
 import { median } from "d3-array";
+import type { Run } from "../../../core/sim/index.ts";
 import { emptyLogs } from "../../../core/sim/paperScripts.ts";
 import { scriptedRun } from "../../../core/sim/story/scriptedRun.ts";
-import { openRun, openWindow, play, slowDown, watch } from "./pageBrowser.ts";
+import { openRun, openWindow } from "./pageBrowser.ts";
 import { linkTo } from "./pageRuns.ts";
 import type { Figure } from "./pageTable.ts";
 
 const PREVIEWS = 7;
 
-/** Measures "Raft as in the paper": the wait for a message's preview, and the frame rate on a slow computer. */
+/** Plain Raft with one record per second. */
+export function paperWithProducer(): { readonly run: Run; readonly endsAtUs: number } {
+  return scriptedRun(`${emptyLogs(5)}\nrun 3s\nstartProducer c2 orders recordsPerSecond=1`);
+}
+
+/** Measures "Raft as in the paper": the wait for a message's preview. */
 export async function measurePaper(browser: Browser, origin: string): Promise<readonly Figure[]> {
   const figures: Figure[] = [];
   const page = await openWindow(browser, { serviceWorkers: "block" });
@@ -37,21 +43,8 @@ export async function measurePaper(browser: Browser, origin: string): Promise<re
       },
     );
   }
-  await open("run 3s\nstartProducer c2 orders recordsPerSecond=1");
-  await play(page);
-  await slowDown(page);
-  await page.waitForTimeout(2_000);
-  const { fps } = await watch(page, 10_000);
   await page.context().close();
-  return [
-    ...figures,
-    {
-      what: "Raft as in the paper, CPU 4x slower: frames per second",
-      value: fps,
-      unit: "",
-      min: 55,
-    },
-  ];
+  return figures;
 }
 
 /** Runs in the page. */

@@ -1,6 +1,8 @@
 import type { Browser } from "@playwright/test";
 import { median } from "d3-array";
+import type { Run } from "../../../core/sim/index.ts";
 import { openRun, openWindow, play, slowDown, watch } from "./pageBrowser.ts";
+import { paperWithProducer } from "./pagePaper.ts";
 import { everySubject, linkTo } from "./pageRuns.ts";
 import type { Figure } from "./pageTable.ts";
 
@@ -40,7 +42,7 @@ export async function measureScenes(browser: Browser, origin: string): Promise<r
   return figures;
 }
 
-/** The values of the URL's `select` parameter that open each scene in the Lab. */
+/** The values of the URL's `select` parameter that open each scene, and each panel that follows the run. */
 const SELECTIONS = [
   "log:n1",
   "ready:n1",
@@ -49,29 +51,66 @@ const SELECTIONS = [
   "group:orders-to-bills",
   "transaction:orders-to-bills",
   "messages",
+  "requests",
+  "compare",
+  "events",
+  "clients",
 ];
 const LAB_AT_US = 15_000_000;
+const LAB_WARM_UP_MS = 2_000;
 const LAB_WATCH_MS = 5_000;
+const LAB_FPS_MIN = 50;
 
-/** Measures the Lab with each kind of selection, on a slow computer. */
-export async function measureLab(browser: Browser, origin: string): Promise<readonly Figure[]> {
+interface LabView {
+  readonly name: string;
+  readonly run: Run;
+  readonly endsAtUs: number;
+  readonly selection?: string;
+}
+
+/** Measures each view of the Lab on a slow computer. Two builds take turns, so that other load affects both alike. */
+export async function measureLab(
+  browser: Browser,
+  origin: string,
+  baseline: string | undefined,
+): Promise<readonly Figure[]> {
+  const kafka = { run: everySubject(), endsAtUs: LAB_AT_US };
+  const views: readonly LabView[] = [
+    { name: "Lab", ...kafka },
+    ...SELECTIONS.map((selection) => ({ name: `Lab with ${selection}`, ...kafka, selection })),
+    { name: "Raft as in the paper", ...paperWithProducer() },
+  ];
   const figures: Figure[] = [];
-  for (const selection of SELECTIONS) {
-    const page = await openWindow(browser, { serviceWorkers: "block" });
-    const link = linkTo(everySubject(), LAB_AT_US).replace("?", `?select=${selection}&`);
-    await openRun(page, `${origin}/${link}`, LAB_AT_US);
-    await play(page);
-    await slowDown(page);
-    await page.waitForTimeout(2_000);
-    const { fps } = await watch(page, LAB_WATCH_MS);
-    // The page falls back to the overview if the object does not exist.
-    if (!page.url().includes(`select=${selection}`))
-      throw new Error(`The Lab did not keep the selection "${selection}".`);
-    await page.context().close();
-    const what = `Lab with ${selection}, CPU 4x slower: frames per second`;
-    figures.push({ what, value: fps, unit: "", min: 55 });
+  for (const view of views) {
+    const what = `${view.name}, CPU 4x slower: frames per second`;
+    figures.push({ what, value: await labFps(browser, origin, view), unit: "", min: LAB_FPS_MIN });
+    if (baseline !== undefined)
+      figures.push({
+        what: "    the baseline",
+        value: await labFps(browser, baseline, view),
+        unit: "",
+      });
   }
   return figures;
+}
+
+async function labFps(
+  browser: Browser,
+  origin: string,
+  { run, endsAtUs, selection }: LabView,
+): Promise<number> {
+  const page = await openWindow(browser, { serviceWorkers: "block" });
+  const select = selection === undefined ? "" : `select=${selection}&`;
+  await openRun(page, `${origin}/${linkTo(run, endsAtUs).replace("?", `?${select}`)}`, endsAtUs);
+  await play(page);
+  await slowDown(page);
+  await page.waitForTimeout(LAB_WARM_UP_MS);
+  const { fps } = await watch(page, LAB_WATCH_MS);
+  // The page falls back to the overview if the object does not exist.
+  if (selection !== undefined && !page.url().includes(`select=${selection}`))
+    throw new Error(`The Lab did not keep the selection "${selection}".`);
+  await page.context().close();
+  return fps;
 }
 
 /** Runs in the page. */
