@@ -31,3 +31,22 @@ test("an action in the past forks a branch that can be compared and undone", asy
   await expect(cluster.node(follower)).not.toHaveAccessibleName(/paused/);
   await expectReplayed(cluster);
 });
+
+test("Undo survives a reload, and Redo reverses it", async ({ cluster, page }) => {
+  await cluster.open("?seed=1042&paused=1");
+  await cluster.kill("n2");
+  await cluster.runFor(3);
+  await expect(page).toHaveURL(/#run=/);
+  await page.reload();
+  await expect(cluster.node("n2")).toHaveAccessibleName(/without power/);
+
+  await page.keyboard.press("z");
+  await expect(cluster.node("n2")).not.toHaveAccessibleName(/without power/);
+  await expectReplayed(cluster);
+  await page.keyboard.press("z");
+  await expect(page.getByText("There is nothing to undo.").first()).toBeVisible();
+
+  await page.keyboard.press("Shift+Z");
+  await expect(cluster.node("n2")).toHaveAccessibleName(/without power/);
+  await expectReplayed(cluster);
+});

@@ -316,7 +316,7 @@ export type Intent =
   | { readonly kind: "switchBranch"; readonly name: string }
   /** Starts a branch in the past without an action. Later events stay on the old branch. */
   | { readonly kind: "fork" }
-  | { readonly kind: "undo" }
+  | { readonly kind: "undo" | "redo" }
   | { readonly kind: "dismissToast" | "dismissCaption" | "dismissProblem" };
 
 /** A record whose partition is chosen by its key. */

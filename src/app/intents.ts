@@ -123,9 +123,11 @@ function dispatch(intent: Intent, parts: IntentParts): void {
     case "fork":
       dropToast(store);
       return player.jump(intent);
-    case "undo": {
+    case "undo":
+    case "redo": {
       const isManual = store.pending().world?.raft.followed?.isManual;
-      if (isManual && isOnStage(store.pending())) return parts.stage("back");
+      if (isManual && intent.kind === "undo" && isOnStage(store.pending()))
+        return parts.stage("back");
       // A step that is still playing would otherwise continue from the earlier state.
       if (isManual) playback.send({ type: "jump" });
       dropToast(store);

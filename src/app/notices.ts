@@ -23,6 +23,12 @@ export function describeNotice(notice: Notice): Toast | ProblemState {
           ? `Your action at ${time} was undone; the original run is kept as branch ${notice.from}.`
           : `Your action at ${time} was undone.`,
       );
+    case "redone":
+      if (notice.name === notice.from) return toast("You redid your last step.");
+      return toast(
+        `You are now on branch ${notice.name}.`,
+        `You are back at ${time}, before your undo.`,
+      );
     case "cancelled":
       return toast(
         "Stopped.",

@@ -155,7 +155,7 @@ export class Runner {
       run: opening.run,
       viewAtUs,
       followed,
-      script: opening.script ?? [],
+      ...(opening.script && { script: opening.script }),
       ...(!lesson && !live && !run.slide && { id }),
     });
     if (isNewWorker) this.player.send({ kind: "lookAt", what: this.lookedAt });

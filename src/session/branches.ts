@@ -9,6 +9,13 @@ export interface BranchesMark {
   readonly all: readonly Branch[];
   readonly current: Branch | null;
   readonly count: number;
+  readonly undone: Undone | null;
+}
+
+/** The branches and the displayed time before an undo. Earlier undos are chained through `before`. */
+interface Undone {
+  readonly before: BranchesMark;
+  readonly atUs: number;
 }
 
 /** The branches of one run. */
@@ -16,6 +23,8 @@ export class Branches {
   #all: readonly Branch[] = [];
   #current: Branch | null = null;
   #count = 0;
+  /** Null once anything else has changed the branches, or selected another one. */
+  undone: Undone | null = null;
 
   get all(): readonly Branch[] {
     return this.#all;
@@ -46,6 +55,7 @@ export class Branches {
   /** Replaces the current branch's actions after one was added at its end. */
   act(actions: readonly Action[], atUs: number): void {
     const { current } = this;
+    this.undone = null;
     current.keyframes.cut(atUs);
     this.replace({ ...current, run: { ...current.run, actions: [...actions] } });
   }
@@ -54,6 +64,7 @@ export class Branches {
   retract(): void {
     const { current } = this;
     const { atUs } = current.run.actions.at(-1)!;
+    this.undone = null;
     const run = { ...current.run, actions: current.run.actions.slice(0, -1) };
     const keyframes = current.keyframes.forkedAt(atUs);
     keyframes.shareWith(this.#all.length);
@@ -86,6 +97,7 @@ export class Branches {
   /** Discards all keyframes and timelines, which describe one Raft group. */
   forgetViews(): void {
     const at = this.#all.indexOf(this.current);
+    this.undone = null;
     this.#all = this.#all.map((one) => ({
       ...one,
       keyframes: new Keyframes(),
@@ -112,6 +124,14 @@ export class Branches {
 
   switchTo(branch: Branch): void {
     this.#current = branch;
+    this.undone = null;
+  }
+
+  /** Reverses an undo. A branch that has only run on since then keeps its new end. */
+  redo({ before }: Undone): void {
+    const latest = (branch: Branch): Branch =>
+      this.#all.find(({ name, run }) => name === branch.name && run === branch.run) ?? branch;
+    this.restore({ ...before, all: before.all.map(latest), current: latest(before.current!) });
   }
 
   drop(branch: Branch): void {
@@ -119,18 +139,20 @@ export class Branches {
   }
 
   mark(): BranchesMark {
-    return { all: this.#all, current: this.#current, count: this.#count };
+    return { all: this.#all, current: this.#current, count: this.#count, undone: this.undone };
   }
 
-  restore({ all, current, count }: BranchesMark): void {
+  restore({ all, current, count, undone }: BranchesMark): void {
     this.#all = all;
     this.#current = current;
     this.#count = count;
+    this.undone = undone;
   }
 
   #add(branch: Omit<Branch, "name">): void {
     this.#current = { ...branch, name: branchName(this.#count) };
     this.#count += 1;
+    this.undone = null;
     this.#all = [...this.#all, this.#current];
   }
 }

@@ -1,3 +1,4 @@
+import type { Action } from "@chronik/core/sim";
 import type { WorldView } from "@chronik/core/view";
 import { DeltaView } from "./deltaView.ts";
 
@@ -7,7 +8,20 @@ export interface Picture {
   readonly traceHash: string;
   /** Whether an invariant was violated at this time. */
   readonly halted: boolean;
+  readonly isManual?: boolean;
 }
+
+/** A complete view that Undo or a step back can return to. */
+export interface ExactKeyframe {
+  readonly picture: Picture;
+  /** The actions that led to it. */
+  readonly actions: readonly Action[];
+  /** The selection whose bytes and disks it includes. */
+  readonly details: unknown;
+}
+
+/** Each kind has its own limit, so that many steps do not evict the states before the user's actions. */
+export type ExactKind = "undo" | "step";
 
 interface Keyframe extends Omit<Picture, "view"> {
   readonly nowUs: number;
@@ -20,10 +34,13 @@ const INTERVAL_US = 500_000;
 export const KEYFRAMES_MAX = 640;
 /** The memory budget for all keyframes of a run, in units of about 100 bytes. */
 const COST_MAX = 1_000_000;
+export const EXACT_MAX = 24;
+/** Once this many steps fall within this time, further ones get no keyframe, which keeps playback fast. */
+const BURST_US = 500_000;
 
 /**
  * Views of one branch, captured at roughly even intervals during simulation. Scrubbing shows them instantly,
- * whereas simulating a long run again could take minutes.
+ * whereas simulating a long run again could take minutes. The latest actions and steps have exact keyframes too.
  */
 export class Keyframes {
   #keyframes: Keyframe[];
@@ -31,14 +48,23 @@ export class Keyframes {
   /** The number of branches that share the limits. */
   #branchCount = 1;
 
-  constructor(keyframes: Keyframe[] = [], intervalUs = INTERVAL_US) {
+  /** Oldest first. Forks share these lists, because each keyframe names its own history. */
+  readonly #exact: Record<ExactKind, ExactKeyframe[]>;
+
+  constructor(
+    keyframes: Keyframe[] = [],
+    intervalUs = INTERVAL_US,
+    exact: Record<ExactKind, ExactKeyframe[]> = { undo: [], step: [] },
+  ) {
+    this.#exact = exact;
     this.#keyframes = keyframes;
     this.#intervalUs = intervalUs;
   }
 
   /** The keyframes for a branch that forks at `us`. */
   forkedAt(us: number): Keyframes {
-    return new Keyframes(this.#keyframes.slice(0, this.#countBefore(us)), this.#intervalUs);
+    const earlier = this.#keyframes.slice(0, this.#countBefore(us));
+    return new Keyframes(earlier, this.#intervalUs, this.#exact);
   }
 
   /** Drops the keyframes at or after `fromUs`, where the run has changed. */
@@ -52,18 +78,44 @@ export class Keyframes {
     while (this.#isTooLarge()) this.#thin();
   }
 
+  /** Widens the interval before a jump to `us`, so that no view is built only to be dropped on the way. */
+  expect(us: number): void {
+    while (Math.floor(us / this.#intervalUs) * this.#branchCount > KEYFRAMES_MAX) this.#thin();
+  }
+
   /** Whether the interval containing `us` still lacks a keyframe. */
   wants(us: number): boolean {
     const before = this.#keyframes[this.#countBefore(us + 1) - 1];
     return before === undefined || this.#intervalOf(before.nowUs) !== this.#intervalOf(us);
   }
 
-  add({ view, traceHash, halted }: Picture): void {
+  add({ view, ...rest }: Picture): void {
     const { nowUs } = view;
     const at = this.#countBefore(nowUs + 1);
     const delta = new DeltaView(view, this.#keyframes[at - 1]?.delta ?? null);
-    this.#keyframes.splice(at, 0, { nowUs, delta, traceHash, halted });
+    this.#keyframes.splice(at, 0, { nowUs, delta, ...rest });
     while (this.#isTooLarge()) this.#thin();
+  }
+
+  isBurst(us: number): boolean {
+    const { step } = this.#exact;
+    const isRecent = ({ picture: { view } }: ExactKeyframe): boolean =>
+      view.nowUs < us && view.nowUs > us - BURST_US;
+    return step.length === EXACT_MAX && step.every(isRecent);
+  }
+
+  /** Makes a keyframe the newest of its kind, replacing any other for the same state. */
+  addExact(kind: ExactKind, keyframe: ExactKeyframe): void {
+    const { picture, actions } = keyframe;
+    const others = this.#exact[kind].filter((one) => !isAt(one, actions, picture.view.nowUs));
+    this.#exact[kind] = [...others, keyframe].slice(-EXACT_MAX);
+  }
+
+  /** The exact keyframes at `us` of the branch with these actions. */
+  exact(actions: readonly Action[], us: number): ExactKeyframe[] {
+    return Object.values(this.#exact)
+      .flat()
+      .filter((one) => isAt(one, actions, us));
   }
 
   /** The last keyframe at or before `us`. */
@@ -116,6 +168,14 @@ export class Keyframes {
 
 function pictureOf(keyframe: Keyframe | undefined): Picture | null {
   if (keyframe === undefined) return null;
-  const { delta, traceHash, halted } = keyframe;
-  return { view: delta.view(), traceHash, halted };
+  const { delta, nowUs: _, ...rest } = keyframe;
+  return { view: delta.view(), ...rest };
+}
+
+function isAt(keyframe: ExactKeyframe, actions: readonly Action[], us: number): boolean {
+  return (
+    keyframe.picture.view.nowUs === us &&
+    (actions[keyframe.actions.length]?.atUs ?? Infinity) > us &&
+    keyframe.actions.every((action, at) => action === actions[at])
+  );
 }

@@ -1,3 +1,4 @@
+import { isEqual } from "@chronik/core/base";
 import type { Action } from "@chronik/core/sim";
 import type {
   Explanation,
@@ -10,12 +11,14 @@ import type {
 import type { Branch } from "./branch.ts";
 import type { Branches } from "./branches.ts";
 import type { CreateWorld } from "./createWorld.ts";
-import type { Picture } from "./keyframes.ts";
+import { LEFT_OUT } from "./deltaView.ts";
+import type { ExactKeyframe, ExactKind, Picture } from "./keyframes.ts";
 import { ReplayCache } from "./replayCache.ts";
 import type { ActionRole } from "../share/script.ts";
-import type { Notice, StepUnit } from "./protocol.ts";
+import type { Notice } from "./protocol.ts";
 import { Replay } from "./replay.ts";
 import type { Explain } from "./replay.ts";
+import type { Trail } from "./trail.ts";
 
 /** Work that can be interrupted after each step. */
 export type Steps = Generator<undefined, undefined>;
@@ -26,15 +29,23 @@ interface WorkProgress {
   readonly toUs: number;
 }
 
+/** Selects the bytes and disks that views include. */
+interface Details {
+  readonly inspected: Inspected | null;
+  readonly lookedAt: LookedAt;
+}
+
 /** Scrubbing shows the exact state if it takes at most this many events to simulate. */
 const SCRUB_EVENTS_MAX = 400;
-/** How far ahead a step searches before giving up. */
-const STEP_MAX_US = 3_000_000;
+/** A replay keeps exact keyframes before this many of its last actions. */
+const UNDOS_KEPT = 12;
+/** It also keeps one at each listed event this close to its end, or to its last actions. */
+const STEPS_KEPT_US = 15_000_000;
 /** A world that is this far past a question may have dropped history that a replay would still have. */
 const REPLAY_AFTER_US = 10_000_000;
 
 /**
- * The displayed time, and the worlds that are simulated to show it. While scrubbing, or after a canceled
+ * The displayed time, and the worlds that are simulated to show it. While scrubbing, after going back and after a canceled
  * command, only a stored view exists; a world is simulated up to that time when one is needed.
  */
 export class Playhead {
@@ -53,14 +64,17 @@ export class Playhead {
   #known: WorldView | null = null;
   /** The world at the playhead. During a command its time may differ from the displayed time. */
   replay: Replay | null = null;
+  /** The keyframe that is shown while the world at the playhead is still being simulated. */
+  #ahead: ExactKeyframe | null = null;
+  /** The steps that are known on the current branch. */
+  trail: Trail | null = null;
   /** The session resets this when a new command starts. */
   progress: WorkProgress | null = null;
   /** The world of the compared branch. */
   #compared: Replay | null = null;
-  #inspected: Inspected | null = null;
   /** The partition whose Raft group new worlds follow. */
   followed: string | null = null;
-  #lookedAt: LookedAt = { disk: null, partition: null };
+  #details: Details = { inspected: null, lookedAt: { disk: null, partition: null } };
   /** The outcome of the last command. It is cleared once a frame has reported it. */
   notice: Notice | null = null;
 
@@ -79,8 +93,22 @@ export class Playhead {
     return isLive || this.nowUs < endUs;
   }
 
+  /** Whether the world has yet to reach the exact keyframe that is shown. */
+  get isBehind(): boolean {
+    return this.#ahead !== null;
+  }
+
+  /** Whether the picture has all of its details. */
+  get isExact(): boolean {
+    return this.replay !== null || isEqual(this.#ahead?.details, this.#details);
+  }
+
   /** The state to display now. */
   picture(): Picture | null {
+    if (this.#ahead !== null) {
+      const { picture } = this.#ahead;
+      return this.isExact ? picture : { ...picture, view: { ...picture.view, ...LEFT_OUT } };
+    }
     if (this.replay === null) return this.#shown;
     if (this.#known !== null) this.replay.shows(this.#known);
     return this.replay.picture();
@@ -96,6 +124,8 @@ export class Playhead {
   open(): Replay {
     this.replays.clear();
     this.#shown = null;
+    this.#ahead = null;
+    this.trail = null;
     this.replay = null;
     this.#compared = null;
     this.progress = null;
@@ -112,29 +142,52 @@ export class Playhead {
   }
 
   inspect(what: Inspected | null): void {
-    this.#inspected = what;
+    this.#details = { ...this.#details, inspected: what };
     for (const replay of this.replays.all) replay.inspect(what);
   }
 
   lookAt(what: Partial<LookedAt>): void {
-    this.#lookedAt = { ...this.#lookedAt, ...what };
-    for (const replay of this.replays.all) replay.lookAt(this.#lookedAt);
+    const lookedAt = { ...this.#details.lookedAt, ...what };
+    this.#details = { ...this.#details, lookedAt };
+    for (const replay of this.replays.all) replay.lookAt(lookedAt);
   }
 
   /** Returns the world at the playhead, simulating it first if only a stored view exists. */
   *ensureReplay(): Generator<undefined, Replay> {
     if (this.replay !== null) return this.replay;
     const atUs = this.nowUs;
-    const replay = this.#replayFor(atUs);
+    const replay = this.replayFor(atUs);
     yield* this.run(replay, atUs);
     this.#moveTo(replay);
     return replay;
   }
 
   *seek(toUs: number): Steps {
-    const replay = this.#replayFor(toUs);
+    const replay = this.replayFor(toUs);
     yield* this.run(replay, toUs);
     this.#moveTo(replay);
+  }
+
+  /** Like `seek`, but shows an exact keyframe without waiting for a world, if there is one. */
+  *returnTo(toUs: number): Steps {
+    const { keyframes, run } = this.#branches.current;
+    const known = keyframes.exact(run.actions, toUs);
+    const keyframe = known.find(({ details }) => isEqual(details, this.#details)) ?? known[0];
+    if (keyframe === undefined) return yield* this.seek(toUs);
+    this.replay = null;
+    this.#ahead = keyframe;
+    this.#shown = keyframe.picture;
+  }
+
+  /** Stores a world's present state as an exact keyframe. */
+  keep(kind: ExactKind, replay: Replay): void {
+    const { keyframes } = this.#branches.current;
+    const actions = [...replay.appliedActions];
+    const details = this.#details;
+    const known = keyframes
+      .exact(actions, replay.nowUs)
+      .find((one) => isEqual(one.details, details));
+    keyframes.addExact(kind, known ?? { picture: replay.picture(), actions, details });
   }
 
   *scrub(toUs: number): Steps {
@@ -145,6 +198,7 @@ export class Playhead {
       return;
     }
     this.replay = null;
+    this.#ahead = null;
     this.#shown = picture;
   }
 
@@ -172,60 +226,10 @@ export class Playhead {
     return true;
   }
 
-  *step(direction: 1 | -1, by: StepUnit, node: number): Steps {
-    if (direction === -1) return yield* this.#stepBack(by, node);
-    const replay = yield* this.ensureReplay();
-    const isOfNode = by === "ready" || by === "tick";
-    if (isOfNode && replay.runs(node) !== true) {
-      this.notice = { kind: "refused", message: `n${node} is not running.` };
-      return;
-    }
-    const { run, endUs } = this.#branches.current;
-    const limitUs = this.inPast ? endUs : Infinity;
-    const giveUpUs = by === "moment" ? Infinity : replay.nowUs + STEP_MAX_US;
-    const before = replay.stepMark(by, node);
-    while (replay.nowUs < limitUs && replay.stepMark(by, node) === before) {
-      const nextUs = replay.nextAtUs(run.actions);
-      if (nextUs === null || nextUs > giveUpUs) {
-        const unit = nextUs === null && !isOfNode ? "moment" : by;
-        this.notice = { kind: "refused", message: stuckMessage(unit, node) };
-        return;
-      }
-      yield* this.run(replay, Math.min(nextUs, limitUs));
-      if (replay.halted) return;
-    }
-  }
-
-  /**
-   * Finds the previous step by replaying a short window before the current time, widening the window until it
-   * contains a step.
-   */
-  *#stepBack(by: StepUnit, node: number): Steps {
-    const nowUs = this.nowUs;
-    const { actions } = this.#branches.current.run;
-    for (let windowUs = 250_000; ; windowUs *= 4) {
-      const fromUs = Math.max(0, nowUs - windowUs);
-      const replay = this.#replayFor(fromUs);
-      yield* this.run(replay, fromUs);
-      let foundUs = fromUs === 0 ? 0 : null;
-      let mark = replay.stepMark(by, node);
-      for (;;) {
-        const nextUs = replay.nextAtUs(actions);
-        if (nextUs === null || nextUs >= nowUs || replay.halted) break;
-        yield* this.run(replay, nextUs);
-        if (replay.stepMark(by, node) === mark) continue;
-        mark = replay.stepMark(by, node);
-        foundUs = nextUs;
-      }
-      if (foundUs === replay.nowUs) return this.#moveTo(replay);
-      if (foundUs !== null) return yield* this.seek(foundUs);
-    }
-  }
-
   /** The other branch's view at the displayed time, or at its end if that is earlier. */
   *compare(other: Branch): Generator<undefined, WorldView> {
     const toUs = Math.min(this.nowUs, other.endUs);
-    if (this.replay === null) {
+    if (this.replay === null && !this.isBehind) {
       const picture = other.keyframes.before(toUs);
       if (picture !== null) return picture.view;
     }
@@ -266,10 +270,12 @@ export class Playhead {
 
   /** Advances a world along a branch. Actions that the world rejects are removed from the branch. */
   *run(replay: Replay, toUs: number, along: Branch | null = null): Steps {
+    const watch = along === null ? (): void => this.#watch(replay, toUs) : undefined;
+    (along ?? this.#branches.current).keyframes.expect(toUs);
     for (;;) {
       const branch = along ?? this.#branches.current;
       const { actions } = branch.run;
-      const result = replay.runChunk(actions, toUs);
+      const result = replay.runChunk(actions, toUs, watch);
       this.progress = { atUs: replay.nowUs, toUs };
       // The world has grown, so the cache may need to evict other worlds.
       this.#use(replay);
@@ -278,6 +284,27 @@ export class Playhead {
       if (result.kind === "reached" || result.kind === "halted") return;
       if (result.kind === "refused") this.#drop(result);
       yield;
+    }
+  }
+
+  /** Keeps the states that a user at `toUs` can reach with Undo or a few steps back. */
+  #watch(replay: Replay, toUs: number): void {
+    const { run, keyframes, isLive } = this.#branches.current;
+    const { nowUs, appliedActions, isAtListedEvent } = replay;
+    // A live cluster's actions cannot be undone, and the page must keep up with them.
+    if (isLive) return;
+    const hasLeft = (count: number): boolean =>
+      (run.actions[appliedActions.length + count]?.atUs ?? Infinity) <= toUs;
+    if (!replay.isSettled(run.actions)) {
+      const isOwn = !this.roles.has(run.actions[appliedActions.length]!);
+      if (isOwn && !hasLeft(UNDOS_KEPT)) this.keep("undo", replay);
+    } else if (this.trail?.has(nowUs)) this.keep("step", replay);
+    else if (isAtListedEvent && !hasLeft(1) && !keyframes.isBurst(nowUs)) {
+      const last = appliedActions.at(-1);
+      const followsAction = nowUs - (last?.atUs ?? 0) <= STEPS_KEPT_US;
+      // A script is short enough to replay, and its lesson would open more slowly.
+      const isOwn = last !== undefined && !this.roles.has(last);
+      if (followsAction ? isOwn : toUs - nowUs <= STEPS_KEPT_US) this.keep("step", replay);
     }
   }
 
@@ -292,7 +319,7 @@ export class Playhead {
   }
 
   /** The closest cached world at or before `us` on the current branch, or a new one. */
-  #replayFor(us: number): Replay {
+  replayFor(us: number): Replay {
     return this.#nearest(us) ?? this.#startReplay(this.#branches.current);
   }
 
@@ -313,14 +340,15 @@ export class Playhead {
       this.followed,
       this.roles,
     );
-    replay.inspect(this.#inspected);
-    replay.lookAt(this.#lookedAt);
+    replay.inspect(this.#details.inspected);
+    replay.lookAt(this.#details.lookedAt);
     this.#use(replay);
     return replay;
   }
 
   #moveTo(replay: Replay): undefined {
     this.replay = replay;
+    this.#ahead = null;
     this.#use(replay);
   }
 
@@ -343,16 +371,3 @@ export class Playhead {
 }
 
 type RefusedAction = Extract<ReturnType<Replay["runChunk"]>, { kind: "refused" }>;
-
-function stuckMessage(by: StepUnit, node: number): string {
-  switch (by) {
-    case "event":
-      return `No new events in ${STEP_MAX_US / 1e6} s.`;
-    case "moment":
-      return "Every broker is down. Restart one to continue.";
-    case "ready":
-      return `n${node}'s Ready loop made no progress in ${STEP_MAX_US / 1e6} s. Is a stage on hold?`;
-    case "tick":
-      return `n${node}'s clock did not tick in ${STEP_MAX_US / 1e6} s.`;
-  }
-}

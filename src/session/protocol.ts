@@ -25,7 +25,7 @@ export type Command =
       readonly followed?: string | null;
       /** A run that opens again under the same ID gets its branches back. */
       readonly id?: string;
-      /** Applies as far as the run has the same actions. */
+      /** Applies as far as the run has the same actions. The others can be undone; without a script, none can. */
       readonly script?: readonly ScriptedAction[];
     }
   /** Moves to a chapter's slide, discarding whatever the user did. */
@@ -68,6 +68,8 @@ export type Command =
   | { readonly kind: "fork" }
   /** Undoes the branch's last action. */
   | { readonly kind: "undo" }
+  /** Reverses the last undo, unless the branches have changed since. */
+  | { readonly kind: "redo" }
   /** Deletes the branch's last action, even if the run was opened with it. */
   | { readonly kind: "retract" }
   | { readonly kind: "switchBranch"; readonly name: string }
@@ -116,12 +118,12 @@ export type FrameMessage = Frame | Progress | ExportedFile | WhyDownload | Failu
 /** The state after a command. */
 export interface Frame {
   readonly kind: "frame";
-  /** The command that this frame completes; 0 for the preview sent while the first run opens. */
+  /** The last command that is complete; 0 for the preview sent while the first run opens. */
   readonly commandId: number;
   readonly nowUs: number;
   readonly endUs: number;
   readonly inPast: boolean;
-  /** False for a keyframe, which omits disks and, in a busy cluster, most messages. */
+  /** False for a keyframe that omits disks or, in a busy cluster, most messages. */
   readonly exact: boolean;
   /** Whether an invariant violation has stopped this world. */
   readonly halted: boolean;
@@ -187,6 +189,7 @@ export type Notice =
       /** Whether the previous branch still exists. */
       readonly kept: boolean;
     }
+  | { readonly kind: "redone"; readonly atUs: number; readonly name: string; readonly from: string }
   | { readonly kind: "refused"; readonly message: string }
   /** Canceled by the user. If `opening` is set, the run stays open up to `atUs`. */
   | { readonly kind: "cancelled"; readonly atUs: number; readonly opening: boolean }

@@ -125,19 +125,39 @@ export class Replay {
     return next === undefined || next.atUs >= this.nowUs;
   }
 
-  /** Advances toward `us` by at most one chunk or one action. */
-  runChunk(actions: readonly Action[], us: number): RunResult {
+  /** Whether the event list has an entry for the current time. */
+  get isAtListedEvent(): boolean {
+    return this.#projector.lastEvent(this.#world)?.atUs === this.nowUs;
+  }
+
+  /**
+   * Advances toward `us` by at most one chunk or one action. Calls `watch` whenever something has happened,
+   * and before an action.
+   */
+  runChunk(actions: readonly Action[], us: number, watch?: () => void): RunResult {
     if (this.halted) return { kind: "halted" };
     const next = actions[this.#appliedActions.length];
     const limitUs = Math.min(us, this.nowUs + CHUNK_US);
     if (next === undefined || next.atUs > limitUs) {
-      this.#world.runUntil(limitUs);
+      this.#runUntil(limitUs, watch);
       if (this.halted) return { kind: "halted" };
       return { kind: limitUs === us ? "reached" : "unfinished" };
     }
-    this.#world.runUntil(next.atUs);
+    this.#runUntil(next.atUs, watch);
     this.#followed = actions;
-    return this.halted ? { kind: "halted" } : this.#apply(next);
+    if (this.halted) return { kind: "halted" };
+    watch?.();
+    const result = this.#apply(next);
+    if (result.kind !== "refused") watch?.();
+    return result;
+  }
+
+  #runUntil(us: number, watch?: () => void): void {
+    while ((this.#world.nextEventAtUs() ?? Infinity) <= us) {
+      this.#world.stepTimestamp();
+      watch?.();
+    }
+    this.#world.runUntil(us);
   }
 
   /** The time of the next event or action, or null if there is none. */
@@ -226,7 +246,8 @@ export class Replay {
   }
 
   picture(): Picture {
-    return { view: this.view(), traceHash: this.traceHash(), halted: this.halted };
+    const { halted, isManual } = this;
+    return { view: this.view(), traceHash: this.traceHash(), halted, isManual };
   }
 
   #apply(action: Action): RunResult {

@@ -138,8 +138,10 @@ async function openOptions({
   const actions = visit.actions.map((action) => withReplicasFor(nodeCount, action));
   const run = { ...visit, actions, options: complete };
   const title = `${nodeCount} ${nodeCount === 1 ? "broker" : "brokers"}, custom settings`;
-  const address = await formatUrl({ run, viewAtUs: 0, origin: HERE, scenario: "", caption: "" });
-  return { ok: true, value: createOpening({ run, viewAtUs: null, title, address }) };
+  const source = { scenario: "", setupCount: actions.length };
+  const address = await formatUrl({ run, viewAtUs: 0, origin: HERE, ...source, caption: "" });
+  const script = setupOf(run);
+  return { ok: true, value: createOpening({ run, viewAtUs: null, title, address, script }) };
 }
 
 async function openPaper(

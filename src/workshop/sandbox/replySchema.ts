@@ -93,6 +93,7 @@ const update: v.GenericSchema<unknown, JobUpdate> = v.variant("kind", [
 const notice = v.variant("kind", [
   v.object({ kind: v.literal("forked"), atUs: count, name: text, from: text }),
   v.object({ kind: v.literal("undone"), atUs: count, name: text, from: text, kept: v.boolean() }),
+  v.object({ kind: v.literal("redone"), atUs: count, name: text, from: text }),
   v.object({ kind: v.literal("refused"), message: text }),
   v.object({ kind: v.literal("cancelled"), atUs: count, opening: v.boolean() }),
   v.object({

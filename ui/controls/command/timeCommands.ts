@@ -204,6 +204,14 @@ export function branchCommands(state: PageState): readonly Command[] {
     },
     {
       ...base,
+      id: "redo",
+      name: "Redo the last undone action",
+      words: "restore",
+      key: "Shift+Z",
+      does: does({ kind: "redo" }),
+    },
+    {
+      ...base,
       id: "fork",
       name: "Fork the run here",
       words: "branch",
