@@ -69,6 +69,9 @@ test("the page runs in a sandbox if its server allows any origin", async ({ page
   await frame.getByRole("button", { name: "Pause", exact: true }).click();
   await frame.getByRole("button", { name: "Kill the leader" }).click();
   await expect(frame.getByRole("button", { name: /^n\d, .*without power/ })).toBeVisible();
+  await frame.getByRole("button", { name: /^n\d, .*without power/ }).click({ button: "right" });
+  await frame.getByRole("menuitem", { name: /^Why/ }).click();
+  await expect(frame.getByRole("region", { name: "Why" }).getByRole("listitem")).not.toHaveCount(0);
 });
 
 // WebKit would run the worker's script a second time if one of its chunks imported it.

@@ -260,6 +260,7 @@ test("shows no Kafka words on the paper's screens", async ({ cluster, page }) =>
     "Show metrics",
   ]) {
     await cluster.runCommand(command);
+    if (command === "Show all events") await expect(cluster.region("All events")).toBeVisible();
     expect.soft((await page.locator("main").innerText()).match(kafka), command).toBeNull();
   }
 });

@@ -21,11 +21,10 @@ const TIMES_WIDTH = 56;
 /** The steps that led to the selected fact, as a space-time diagram and as a list. */
 export function WhySteps(): ReactNode {
   const explanation = useView((state) => state.explanation);
+  if (explanation?.failure !== undefined) return <LoadError failure={explanation.failure} />;
   return (
     <section className="why-steps" aria-label="Why" aria-busy={explanation === null}>
-      {explanation === null ? null : explanation.failure !== undefined ? (
-        <LoadError failure={explanation.failure} />
-      ) : explanation.steps.length === 0 ? (
+      {explanation === null ? null : explanation.steps.length === 0 ? (
         <p className="why-empty">There are no steps to show.</p>
       ) : (
         <Steps key={JSON.stringify(explanation.question)} explanation={explanation} />
