@@ -161,6 +161,16 @@ const record = {
   value: "v",
   acks: -1,
 } as const;
+const PRODUCER: ActionBody = {
+  kind: "startProducer",
+  client: 2,
+  topic: "orders",
+  recordsPerSecond: 20,
+  acks: -1,
+  idempotent: true,
+  keyCount: 4,
+  valueBytes: 16,
+};
 const action: fc.Arbitrary<ActionBody> = fc.oneof(
   {
     weight: 3,
@@ -168,6 +178,8 @@ const action: fc.Arbitrary<ActionBody> = fc.oneof(
   },
   fc.record({ kind: fc.constant("cut" as const), nodes: fc.tuple(node) }),
   fc.constant({ kind: "heal" as const }),
+  fc.constantFrom<ActionBody>({ kind: "addNode" }, { kind: "deleteTopic", topic: "orders" }),
+  fc.constant(PRODUCER),
   fc.nat({ max: 2 }).map((partition) => ({ ...record, partition })),
 );
 const unit = fc.constantFrom<StepUnit>("event", "event", "ready", "tick", "moment");
@@ -205,6 +217,6 @@ test("without waiting between commands, every view equals a fresh replay, and th
       expect(page.branch).toEqual(slow.branch);
       expect(page.world).toEqual(slow.world);
     }),
-    { numRuns: scaled(12) },
+    { numRuns: scaled(40) },
   );
 });

@@ -39,6 +39,7 @@ import type { PageServer } from "./pageServer.ts";
 import { measureStory } from "./pageStory.ts";
 import { tableOfFigures } from "./pageTable.ts";
 import type { Figure } from "./pageTable.ts";
+import { measureUndo } from "./pageUndo.ts";
 import { measureCounterexamples } from "./pageWorkshop.ts";
 import { watchStealTime } from "../stealTime.ts";
 import { existingFolder } from "../../../scripts/callerFolder.ts";
@@ -55,11 +56,11 @@ const EVENTS = 1_000_000;
 
 const USAGE = `Usage: npm run bench -- page [NAME...] [--quick] [--dist DIR] [--base DIR] [--json]
 Builds the page and measures it in a headless Chromium.
-  NAME        load, frames, story, scenes, lab, paper, lectures, experiments, workshop, calm, busy, heap or scrub (default: all)
-  --quick     watch the heap for one minute instead of ten
+  NAME        load, frames, story, scenes, lab, paper, lectures, experiments, workshop, calm, busy, heap, scrub or undo (default: all)
+  --quick     watch the heap for one minute instead of ten, and measure undo once instead of three times
   --events N  number of events in the scrubbed run (default: 1000000)
   --dist DIR  measure an existing build
-  --base DIR  compare frames and lab with another build
+  --base DIR  compare frames, lab and undo with another build
   --json      print JSON instead of a table
 `;
 
@@ -87,6 +88,8 @@ const PARTS: Readonly<Record<string, Part>> = {
   busy: measureBusy,
   heap: measureHeap,
   scrub: measureScrub,
+  undo: ({ browser, server, base, quick }) =>
+    measureUndo(browser, server.origin, base?.origin, quick ? 1 : 3),
 };
 
 export async function measurePage(args: readonly string[]): Promise<void> {

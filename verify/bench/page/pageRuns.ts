@@ -1,6 +1,6 @@
 /** The runs used by the page benchmarks. */
 import type { Action, Run, RunOptions } from "@chronik/core/sim";
-import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
+import { DEFAULT_RUN_OPTIONS, threeBrokers } from "@chronik/core/sim";
 import { createWorld } from "@chronik/core/sim/clients";
 
 const SEED = 1042;
@@ -12,6 +12,14 @@ export function fiveBrokers(): Run {
     topic("orders", 3),
     producer(2, "orders", { recordsPerSecond: 2, atUs: 6 * SECOND_US }),
   ]);
+}
+
+/** The Lab's first scenario, with a producer unless the rate is 0. */
+export function labWithTraffic(recordsPerSecond: number): Run {
+  const run = threeBrokers(SEED);
+  if (recordsPerSecond === 0) return run;
+  const started = producer(2, "orders", { recordsPerSecond, atUs: 4 * SECOND_US });
+  return { ...run, actions: [...run.actions, started] };
 }
 
 /** Three brokers with a producer and a processor, whose group and transactional id are "orders-to-bills". */
