@@ -296,7 +296,13 @@ export class Projector {
     const statuses = processes.map(statusOf);
     const leading = leaderOf(processes, context);
     const leader = statuses[processes.findIndex((one) => one === leading)] ?? null;
-    const members = membersOf(statuses, leader, followed && originOf(followed));
+    // A member that is down has applied none of the changes in its log, so it would report former voters.
+    const isGroupDown =
+      followed?.group === context.group &&
+      processes.every(({ state }, at) => state !== "running" || statuses[at] === null);
+    const members = isGroupDown
+      ? context.members
+      : membersOf(statuses, leader, followed && originOf(followed));
     const partitions = Object.fromEntries(
       partitionList.map((partition) => [partition.name, partition]),
     );

@@ -149,3 +149,8 @@ test("a follower that skips a retry has a reason", () => {
   expect(title).toMatch(/^Why did n[23] skip the retry/);
   expect(plainText(answer)).toContain("The retry had the same serial number as the original");
 });
+
+test("nodes that have left a group are no voters while its only voter is down", () => {
+  const script = `${PAPER}; setVoters orders-0 n1; run 3s; kill n1; run 3s`;
+  expect(said(script)).toMatch(/^No voter is running\./);
+});

@@ -1,4 +1,4 @@
-import type { Index, NodeId } from "../../base/ids.ts";
+import type { Index } from "../../base/ids.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { ProgressStatus } from "../../raft/index.ts";
 import type { WorldEvent } from "../../sim/index.ts";
@@ -295,7 +295,7 @@ export function quorumView(
 ): QuorumView | null {
   const entry = leader?.entries.at(-1);
   if (leader === null || entry === undefined || entry.index <= leader.commit) return null;
-  const among = (voters: readonly NodeId[]): QuorumView => ({
+  const among = (voters: readonly number[]): QuorumView => ({
     index: entry.index,
     needed: majorityOf(voters.length),
     holders: logs

@@ -8,6 +8,7 @@ import type { NodeMetadata } from "../../metadata/index.ts";
 import type { RaftStatus } from "../../raft/index.ts";
 import type { DiskWrite } from "../../sim/index.ts";
 import type { NodeContext } from "./eventContext.ts";
+import type { Configuration } from "../narration/majority.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { MemberProcess } from "./followedGroup.ts";
 import { majorityOf } from "../../metadata/majority.ts";
@@ -19,7 +20,7 @@ import type { ElectionState } from "../model/raft.ts";
 
 type Timing = Pick<WorldSource, "options">;
 
-export type Members = RaftStatus["confState"];
+export type Members = Configuration & { readonly learnersNext?: readonly number[] };
 
 /** Builds a node's view. A crashed node shows the state that a restart would recover. */
 export function nodeView(
@@ -108,8 +109,8 @@ function membershipOf(
 ): NodeView["membership"] {
   if (isStandalone) return "standalone";
   if (members === null) return "voter";
-  if (members.voters.includes(node) || members.votersOutgoing.includes(node)) return "voter";
-  return members.learners.includes(node) || members.learnersNext.includes(node)
+  if (members.voters.includes(node) || members.votersOutgoing?.includes(node)) return "voter";
+  return members.learners.includes(node) || members.learnersNext?.includes(node)
     ? "learner"
     : "outside";
 }

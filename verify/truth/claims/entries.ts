@@ -90,6 +90,7 @@ export const ENTRY_CLAIMS: readonly Claim[] = [
       (n) =>
         g.sent(n, ANY_NODE, /AppResp/, { reject: true }).length > 0 ||
         g.decided(n, "appendRejected") ||
+        g.decided(n, "staleLeaderRejected") ||
         g.decided(n, "lowerTermIgnored"),
     ),
   ),
