@@ -147,7 +147,13 @@ export const ENTRY_CLAIMS: readonly Claim[] = [
       g.voters(n).length === all,
   ),
   state(`${OPEN}<L> stored [^,]*, but the leader has not received`, (g, index, nodes) =>
-    nodes.every((n) => g.hasOnDisk(n, index) && g.match(g.leader, n)! < index),
+    nodes.every((n) => {
+      // A log that was corrupted after its ack cannot be read any more.
+      const hasStored = g.process(n)?.broker?.damage
+        ? g.sent(n, g.leader, /AppResp/, (ack) => !ack.reject && ack.index >= index).length > 0
+        : g.hasOnDisk(n, index);
+      return hasStored && g.match(g.leader, n)! < index;
+    }),
   ),
   state(`${OPEN}<L> must sync`, (g, index, nodes) => !nodes.some((n) => g.hasOnDisk(n, index))),
   state(`${OPEN}The leader has yet to send [^,]*? to <L>`, (g, index, nodes) =>
@@ -284,7 +290,7 @@ export const ENTRY_CLAIMS: readonly Claim[] = [
   record("^<N> has left;.* the majority stays the same", (g, n) => {
     const all = g.find(ANY_NODE, "membershipChanged");
     const isMember = ({ event }: (typeof all)[number]): boolean =>
-      has([...event.voters, ...event.learners], n);
+      has([...event.voters, ...(event.votersOutgoing ?? []), ...event.learners], n);
     // A restarted node applies old configurations again, so each node's are compared with its own.
     const beforeRemoval = all.findLast((one, at) => {
       const next = all.slice(at + 1).find(({ node }) => node === one.node);
