@@ -17,8 +17,9 @@ import type { Picture } from "./keyframes.ts";
 import type { ActionRole } from "../share/script.ts";
 import type { StepUnit } from "./protocol.ts";
 
-/** The amount of simulated time between two checks of the wall clock. */
-const CHUNK_US = 20_000;
+/** The most simulated time, and the most timestamps with events, between two checks of the wall clock. */
+const CHUNK_US = 200_000;
+const CHUNK_TIMESTAMPS = 16;
 
 /** The core's `explain`, which is not part of the first download. */
 export type Explain = (question: Question, run: ExplainedRun) => Explanation;
@@ -137,23 +138,21 @@ export class Replay {
   runChunk(actions: readonly Action[], us: number, watch?: () => void): RunResult {
     if (this.halted) return { kind: "halted" };
     const next = actions[this.#appliedActions.length];
-    const limitUs = Math.min(us, this.nowUs + CHUNK_US);
-    if (next === undefined || next.atUs > limitUs) {
-      this.#runUntil(limitUs, watch);
-      if (this.halted) return { kind: "halted" };
-      return { kind: limitUs === us ? "reached" : "unfinished" };
-    }
-    this.#runUntil(next.atUs, watch);
-    this.#followed = actions;
+    const limitUs = Math.min(us, this.nowUs + CHUNK_US, next?.atUs ?? Infinity);
+    this.#runToward(limitUs, watch);
     if (this.halted) return { kind: "halted" };
+    if (next === undefined || next.atUs > Math.min(us, this.nowUs))
+      return { kind: this.nowUs >= us ? "reached" : "unfinished" };
+    this.#followed = actions;
     watch?.();
     const result = this.#apply(next);
     if (result.kind !== "refused") watch?.();
     return result;
   }
 
-  #runUntil(us: number, watch?: () => void): void {
-    while ((this.#world.nextEventAtUs() ?? Infinity) <= us) {
+  #runToward(us: number, watch?: () => void): void {
+    for (let count = 0; (this.#world.nextEventAtUs() ?? Infinity) <= us; count++) {
+      if (count >= CHUNK_TIMESTAMPS && this.nowUs < us) return;
       this.#world.stepTimestamp();
       watch?.();
     }

@@ -1,6 +1,6 @@
 /** The runs used by the page benchmarks. */
 import type { Action, Run, RunOptions } from "@chronik/core/sim";
-import { DEFAULT_RUN_OPTIONS, threeBrokers } from "@chronik/core/sim";
+import { DEFAULT_RUN_OPTIONS, firstVisit } from "@chronik/core/sim";
 import { createWorld } from "@chronik/core/sim/clients";
 
 const SEED = 1042;
@@ -16,7 +16,7 @@ export function fiveBrokers(): Run {
 
 /** The Lab's first scenario, with a producer unless the rate is 0. */
 export function labWithTraffic(recordsPerSecond: number): Run {
-  const run = threeBrokers(SEED);
+  const run = firstVisit(SEED);
   if (recordsPerSecond === 0) return run;
   const started = producer(2, "orders", { recordsPerSecond, atUs: 4 * SECOND_US });
   return { ...run, actions: [...run.actions, started] };
