@@ -201,6 +201,7 @@ export class Projector {
     context.lessonActions = this.lessonActions;
     context.setupActions = this.setupActions;
     context.isPlain = context.followed !== null && world.options.emptyRaftLogs === true;
+    if (this.#newEvents.length === 0) return context;
     const described: EventView[] = [];
     const describeMore: DescribeEvent = (event, context) =>
       this.#brokers.describe(event, context, world.history.requests);

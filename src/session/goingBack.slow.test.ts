@@ -2,6 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { ActionBody, Run } from "@chronik/core/sim";
 import { threeBrokers } from "@chronik/core/sim";
+import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import { scaled } from "../../core/base/testScale.contract.ts";
 import type { ScriptedAction } from "../share/script.ts";
 import { createBaseWorld } from "./createWorld.ts";
@@ -81,6 +82,21 @@ describe("going back shows its result before any world is simulated", () => {
     expect(page.branch.run).toEqual(SETUP);
     expectFresh(page);
     expect(press(page, UNDO)?.notice).toMatchObject({ message: "There is nothing to undo." });
+  });
+
+  test("undos in Manual mode, which add no branch", () => {
+    const { run, seed, viewAtUs } = SCENARIOS.find(({ name }) => name === "paper-manual")!;
+    const page = new SessionPage();
+    page.ask({ kind: "open", run: run(seed), viewAtUs, followed: "orders-0" });
+    const views = [1, 2, 3].map((node) => {
+      const before = page.world;
+      page.ask({ kind: "act", action: { kind: "kill", node }, settles: true });
+      return before;
+    });
+    for (const view of views.toReversed()) {
+      expect(press(page, UNDO)?.notice).toMatchObject({ name: "A", from: "A" });
+      expect(page.world).toEqual(view);
+    }
   });
 
   test("steps back to the events that followed an action long ago", () => {
