@@ -28,6 +28,7 @@ const MESSAGE_TYPES: Readonly<Record<string, RegExp>> = {
   append: /App$/,
   heartbeat: /Heartbeat$/,
   request: /Vote$/,
+  ReadIndex: /ReadIndex$/,
   response: /Resp$/,
   ack: /AppResp$/,
   vote: /VoteResp$/,

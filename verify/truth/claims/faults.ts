@@ -108,23 +108,26 @@ export const FAULT_CLAIMS: readonly Claim[] = [
     held(g).some((one) => one.from.id === from && one.to.id === to),
   ),
   state("^<D> messages are held", (g, count) => held(g).length === count),
-  record("Why was <N>'s (?:[\\w-]+ )?<W> to <N> lost", (g, from, noun, to) =>
-    g.had(
-      ANY_NODE,
-      "messageLost",
-      ({ flight: { payload, ...ends } }) =>
-        ends.from.id === from &&
-        ends.to.id === to &&
-        payload.kind === "raft" &&
-        typeOf(noun).test(payload.message.type),
-    ),
+  record(
+    "Why was <N>'s (?:(?!ReadIndex )[\\w-]+ )?<W>(?: request)? to <N> lost",
+    (g, from, noun, to) =>
+      g.had(
+        ANY_NODE,
+        "messageLost",
+        ({ flight: { payload, ...ends } }) =>
+          ends.from.id === from &&
+          ends.to.id === to &&
+          payload.kind === "raft" &&
+          typeOf(noun).test(payload.message.type),
+      ),
   ),
   record(
-    "<N> send this (?:[\\w-]+ )?<W> to <N>",
+    "<N> send this (?:(?!ReadIndex )[\\w-]+ )?<W>(?: request)? to <N>",
     (g, from, noun, to) => g.sent(from, to, typeOf(noun)).length > 0,
   ),
-  record("<N> received <N>'s (?:[\\w-]+ )?<W>[.,]", (g, to, from, noun) =>
-    g.received(from, to, typeOf(noun)),
+  record(
+    "<N> received <N>'s (?:(?!ReadIndex )[\\w-]+ )?<W>(?: request)?[.,]",
+    (g, to, from, noun) => g.received(from, to, typeOf(noun)),
   ),
   record("The messages to <L> were lost", (g, nodes) =>
     nodes.every((n) => g.had(ANY_NODE, "messageLost", ({ flight }) => flight.to.id === n)),
