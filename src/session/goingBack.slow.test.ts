@@ -150,6 +150,11 @@ test("the catch-up reports progress only once a command waits for it", () => {
   expect(page.messages.at(-1)).toMatchObject({ kind: "progress", toUs: 4_000_000 });
 });
 
+test("Undo never shows the keyframe of another branch at the same time", () => {
+  const rest = [runFor(1_000_000), act({ kind: "kill", node: 3 }), UNDO];
+  expectFresh(pageAfter(KILL, ...rest, UNDO, act({ kind: "kill", node: 2 }), ...rest));
+});
+
 test("an action ends the chance to redo", () => {
   const page = pageAfter(KILL, UNDO, act({ kind: "kill", node: 2 }), REDO);
   expect(page.frame.notice).toEqual({ kind: "refused", message: "There is nothing to redo." });
