@@ -85,6 +85,13 @@ export class Ground {
     return (broker ?? remains)?.raftPartitions?.groups.get(followed)?.loop;
   }
 
+  /** A restarted node has a group's log on disk before it opens the group. */
+  log(node: number) {
+    const { broker, remains } = this.process(node) ?? {};
+    const group = (): number => this.#events("groupOpened").at(-1)?.event.group ?? 0;
+    return this.host(node) ?? (broker ?? remains)?.raftPartitions?.stored(group());
+  }
+
   /** Undefined unless the node is running the group. */
   status = (node: number): RaftStatus | undefined =>
     this.isUp(node) ? this.host(node)?.raft?.status() : undefined;
@@ -94,7 +101,7 @@ export class Ground {
 
   term = (node: number): number | undefined => this.status(node)?.term;
   lead = (node: number): number => nodeOfMember(this.status(node)?.lead ?? (0 as never));
-  termAt = (node: number, index: number): unknown => this.host(node)?.raft?.termAt(index as Index);
+  termAt = (node: number, index: number): unknown => this.log(node)?.raft?.termAt(index as Index);
 
   match = (leader: number, node: number): number | undefined =>
     this.status(leader)?.progress.findLast(({ id }) => nodeOfMember(id) === node)?.match;
@@ -118,10 +125,7 @@ export class Ground {
 
   /** Whether the node's disk has the leader's entry at this index. */
   hasOnDisk(node: number, index: number): boolean {
-    const { broker, remains } = this.process(node) ?? {};
-    const group = this.#events("groupOpened").at(-1)?.event.group ?? 0;
-    const stored = this.host(node) ?? (broker ?? remains)?.raftPartitions?.stored(group);
-    return stored?.storage?.term(index as Index) === this.termAt(this.leader, index);
+    return this.log(node)?.storage?.term(index as Index) === this.termAt(this.leader, index);
   }
 
   /** One set of voters, or two in a joint configuration, as this node knows them. */

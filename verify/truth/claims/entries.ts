@@ -100,7 +100,7 @@ export const ENTRY_CLAIMS: readonly Claim[] = [
   state(
     "^Entr\\w+ <D>[\\d, and]* on <N> (?:is|are) stranded",
     (g, index, n) =>
-      g.status(n)!.lastIndex >= index && g.termAt(n, index) !== g.termAt(g.leader, index),
+      (g.log(n)?.raft?.lastIndex ?? 0) >= index && g.termAt(n, index) !== g.termAt(g.leader, index),
   ),
   record("<N> took Ready <D>", (g, n, number) => g.had(n, "readyTaken", { number })),
   record(
