@@ -290,7 +290,7 @@ export class Playhead {
   /** Keeps the states that a user at `toUs` can reach with Undo or a few steps back. */
   #watch(replay: Replay, toUs: number): void {
     const { run, keyframes, isLive } = this.#branches.current;
-    const { nowUs, appliedActions, isAtListedEvent } = replay;
+    const { nowUs, appliedActions } = replay;
     // A live cluster's actions cannot be undone, and the page must keep up with them.
     if (isLive) return;
     const hasLeft = (count: number): boolean =>
@@ -299,12 +299,13 @@ export class Playhead {
       const isOwn = !this.roles.has(run.actions[appliedActions.length]!);
       if (isOwn && !hasLeft(UNDOS_KEPT)) this.keep("undo", replay);
     } else if (this.trail?.has(nowUs)) this.keep("step", replay);
-    else if (isAtListedEvent && !hasLeft(1) && !keyframes.isBurst(nowUs)) {
+    else if (!hasLeft(1)) {
       const last = appliedActions.at(-1);
       const followsAction = nowUs - (last?.atUs ?? 0) <= STEPS_KEPT_US;
       // A script is short enough to replay, and its lesson would open more slowly.
       const isOwn = last !== undefined && !this.roles.has(last);
-      if (followsAction ? isOwn : toUs - nowUs <= STEPS_KEPT_US) this.keep("step", replay);
+      const isNear = followsAction ? isOwn : toUs - nowUs <= STEPS_KEPT_US;
+      if (isNear && replay.isAtListedEvent && !keyframes.isBurst(nowUs)) this.keep("step", replay);
     }
   }
 

@@ -140,6 +140,8 @@ export class Replay {
     const next = actions[this.#appliedActions.length];
     const limitUs = Math.min(us, this.nowUs + CHUNK_US, next?.atUs ?? Infinity);
     this.#runToward(limitUs, watch);
+    // Describing a long replay's events only at its end would block the next command.
+    this.#projector.lastEvent(this.#world);
     if (this.halted) return { kind: "halted" };
     if (next === undefined || next.atUs > Math.min(us, this.nowUs))
       return { kind: this.nowUs >= us ? "reached" : "unfinished" };

@@ -66,14 +66,12 @@ async function sample(browser: Browser, origin: string, one: Case): Promise<Samp
   await page.addInitScript(noteOpening, String(one.atUs / 1_000));
   await openRun(page, `${origin}/?scenario=three-brokers&${link.slice(1)}`, one.atUs);
   const openMs = await page.evaluate(() => performance.getEntriesByName("opened")[0]!.startTime);
-  await runCommand(page, "Power off n1");
-  await runCommand(page, "run for 3");
-  const stepMs = await pressMs(page, ",");
-  // This waits for the world, which would otherwise give the undo a head start.
-  await pressMs(page, ".");
-  await settle(page);
+  await powerOffAndRun(page);
   const undoMs = await pressMs(page, "z");
   const continueMs = undoMs + (await pressMs(page, "."));
+  await powerOffAndRun(page);
+  const stepMs = await pressMs(page, ",");
+  await pressMs(page, ".");
   await settle(page);
   const heapMb = (await heapBytes(page)) / 1e6;
   await page.context().close();
@@ -88,6 +86,11 @@ function noteOpening(shownMs: string): void {
     performance.mark("opened");
   });
   observer.observe(document, { subtree: true, attributeFilter: ["aria-valuenow"] });
+}
+
+async function powerOffAndRun(page: Page): Promise<void> {
+  await runCommand(page, "Power off n1");
+  await runCommand(page, "run for 3");
 }
 
 async function runCommand(page: Page, text: string): Promise<void> {
