@@ -219,7 +219,7 @@ test("opens a message from the diagram of an answer", async ({ cluster, page }) 
   await cluster.open("?scenario=figure-8");
   await button(page, "Why? Explain the headline").click();
   await page.locator('.subject [data-ref^="message:"]').getByText("ack 2", { exact: true }).click();
-  await slowExpect(headline(page)).toHaveText("This ack left entry 2 uncommitted.");
+  await slowExpect(headline(page)).toHaveText("This ack did not let n1 commit entry 2.");
 });
 
 test("reads, resends and changes the voters through the fixture", async ({ cluster }) => {

@@ -115,7 +115,7 @@ test.each([
   ],
   ["ack would commit entry 3", then(FIGURE_8, `${DELIVER} node=n3`), "n1", "+term +match +commit!"],
   [
-    "ack would leave entry 2 uncommitted",
+    "ack would not let n1 commit entry 2",
     FIGURE_8.slice(0, FIGURE_8.lastIndexOf(DELIVER)),
     "n1",
     "+term +match -commit!",

@@ -227,7 +227,7 @@ const RULINGS: Rulings = {
     failed(
       "commit",
       say`A majority has ${entryNoun(d.index)}, but it is from ${termNoun(d.entryTerm)}, and ${n} leads ${termNoun(d.term)}.`,
-      does("leave", "left", `entry ${d.index} uncommitted`),
+      does("not let", "did not let", `${n.text} commit entry ${d.index}`),
     ),
   commitUnchanged: (d) =>
     failed("commit", say`Too few voters have acknowledged ${entryNoun(d.previous + 1)} so far.`),
