@@ -36,7 +36,7 @@ test("the page works offline after the first visit", async ({ cluster, page }) =
 test("“Why?” works offline after a first visit that never asked it", async ({ cluster, page }) => {
   await cluster.open();
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
-  // The browser's own cache must not stand in for that of the service worker.
+  // The HTTP cache must not serve a file that the service worker has not cached.
   await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
   await page.context().setOffline(true);
   expect((await cluster.why("leader")).steps).not.toEqual([]);

@@ -2,7 +2,7 @@ import type { Route } from "../../ui/route.ts";
 import type { OpenRun } from "../run/openRun.ts";
 import { runKey } from "./notes.ts";
 
-/** What the page remembers of a history entry. After a reload, it remembers nothing. */
+/** The state that the page keeps in memory for a history entry, which a reload discards. */
 interface Remembered {
   readonly nodeRun: Route | undefined;
   readonly run: OpenRun | undefined;
