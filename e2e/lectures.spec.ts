@@ -67,6 +67,12 @@ for (const [lecture, stepCounts] of [
       await expect(page.getByRole("button", { name: /^Why\?/ })).toHaveCount(0);
     }
 
+    await press(page, "PageDown");
+    expect(await placeOf(page)).toMatch(/ end$/);
+    await expect(headline(page)).toContainText(lecture);
+    expect([...(await auditText(page, 20)), ...(await scrollingElements(page))]).toEqual([]);
+    await press(page, "PageUp");
+
     await page.keyboard.press("Escape");
     await expect(page).toHaveURL(/view=lab/);
     expect(replayedHash(await cluster.link())).toBe(await cluster.hash());

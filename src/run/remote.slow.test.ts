@@ -2,6 +2,8 @@ import { expect, test, vi } from "vitest";
 import type { ActionBody } from "@chronik/core/sim";
 import { isOnStage } from "../../ui/route.ts";
 import type { StageMove } from "../../ui/screens/lesson/projector/stage.ts";
+import { ENDINGS } from "../lessons/lectures/endings.ts";
+import { SLIDES } from "../lessons/lectures/slides.ts";
 import { findRunText, parseRunText } from "../share/link.ts";
 import {
   app,
@@ -91,6 +93,62 @@ test("withdraws its texts off the script, and Back leads to them again after a r
   press("back", 3);
   expect([shown(), tab.url]).toEqual([asked, address]);
   expect(state()).toMatchObject({ toast: null, branch: { name: "A", others: [] } });
+});
+
+test("counts the steps of a chapter, and a result has the position of its question", async () => {
+  await start("?chapter=replication&step=3");
+  const stepCount = SLIDES.filter(
+    ({ chapter, at }) => chapter.name === "replication" && at === "result",
+  ).length;
+  expect(state().stage?.position).toEqual({ step: 3, stepCount });
+  press("forward");
+  expect(state().stage?.position).toEqual({ step: 3, stepCount });
+  press("forward");
+  expect(state().stage?.position).toEqual({ step: 4, stepCount });
+});
+
+test("returns to the script in one press, also after a reload or from another time", async () => {
+  await start("?chapter=replication&step=2-result&projector=1");
+  const [result, address] = [shown(), tab.url];
+  expect(state().stage?.isOffScript).toBe(false);
+  act({ kind: "timeOut", node: 5 });
+  press("forward", 3);
+  await addressCatchesUp();
+  await reload();
+  expect(state().stage?.isOffScript).toBe(true);
+  press("script");
+  expect([shown(), tab.url]).toEqual([result, address]);
+  app.dispatch({ kind: "seek", atUs: 0 });
+  settle();
+  expect(state().stage?.isOffScript).toBe(true);
+  press("script");
+  expect(shown()).toEqual(result);
+});
+
+test("ends a lecture with a slide that has its own URL and history entry", async () => {
+  const before = SLIDES[SLIDES.findIndex(({ at }) => at === "ending") - 1]!;
+  await start(`?chapter=safety&step=${before.name}&projector=1`);
+  const result = shown();
+  press("forward");
+  expect(search()).toContain("step=end");
+  expect(state().stage).toMatchObject({ ending: ENDINGS.safety, forwardLabel: "Next lecture" });
+  const ending = shown();
+  await reload();
+  expect(shown()).toEqual(ending);
+  press("forward");
+  expect(state().stage).toMatchObject({ chapter: { name: "membership" }, ending: null });
+  await travel(-1);
+  expect(shown()).toEqual(ending);
+  press("back");
+  expect(shown()).toEqual(result);
+});
+
+test("stays on the last ending, until the teacher changes the run", async () => {
+  await start("?chapter=clients&step=end");
+  press("forward", 2);
+  expect(state().stage).toMatchObject({ ending: ENDINGS.clients, forwardLabel: null });
+  act({ kind: "powerCut" });
+  expect(state().stage).toMatchObject({ ending: null, isOffScript: true });
 });
 
 test("withdraws its texts at another time", async () => {

@@ -15,7 +15,11 @@ const hasSlideActions = ({ slide, branch }: OpenRun): boolean =>
 
 /** The slide or command that a press leads to; null if there is none. */
 export const targetOf = (move: StageMove, run: OpenRun, world: WorldView): Slide | Command | null =>
-  move === "forward" ? forward(run, world).target : back(run, world);
+  move === "script"
+    ? (run.slide ?? null)
+    : move === "forward"
+      ? forward(run, world).target
+      : back(run, world);
 
 /** `isStuck` after a Forward that had nothing to deliver. */
 export function deriveStageState(run: OpenRun, world: WorldView, isStuck: boolean): StageState {
@@ -24,6 +28,9 @@ export function deriveStageState(run: OpenRun, world: WorldView, isStuck: boolea
   const asked = slide?.at === "question" ? step : undefined;
   return {
     chapter: slide?.chapter ?? null,
+    position: positionOf(run),
+    isOffScript: slide !== undefined && !isOnScript(run),
+    ending: (isOnScript(run) && slide?.ending) || null,
     question: asked?.question ?? null,
     note: isStuck ? suggestion(world) : (asked?.situation ?? step?.note ?? null),
     showsRecords: slide?.step.hidesRecords !== true,
@@ -32,12 +39,24 @@ export function deriveStageState(run: OpenRun, world: WorldView, isStuck: boolea
   };
 }
 
+function positionOf({ slides = [], slide }: OpenRun): StageState["position"] {
+  if (slide === undefined || slide.at === "ending") return null;
+  const questions = slides.filter(
+    ({ chapter, at }) => chapter === slide.chapter && at === "question",
+  );
+  const index = questions.findIndex(({ step }) => step === slide.step);
+  return { step: index + 1, stepCount: questions.length };
+}
+
 function forward(
   run: OpenRun,
   { raft: { followed }, flights }: WorldView,
-): { label: string; target: Slide | Command | null } {
+): { label: string | null; target: Slide | Command | null } {
   const next = hasSlideActions(run) ? neighbor(run, 1) : null;
   if (next?.at === "result") return { label: next.step.act.label, target: next };
+  if (next?.at === "ending") return { label: "Rules and homework", target: next };
+  if (run.slide?.at === "ending" && hasSlideActions(run))
+    return { label: next && "Next lecture", target: next };
   if (next) return { label: next.name === "1" ? "Next chapter" : "Next question", target: next };
   if (!followed?.isManual) return { label: "Next event", target: eventStep(1) };
   if (run.frame?.inPast) return { label: "Return to the present", target: { kind: "seekEnd" } };

@@ -1,6 +1,7 @@
 import { scriptedActions, scriptedRun } from "@chronik/core/sim/actions";
 import { pageOptions } from "@chronik/core/sim/base";
 import type { ChapterTitle } from "../../../ui/screens/learn/lectures.ts";
+import type { Ending } from "../../../ui/screens/lesson/projector/stage.ts";
 import type { ActionRole, ScriptedAction } from "../../share/script.ts";
 import { SEED_DEFAULT } from "../../share/openRequest.ts";
 import type { Step } from "../lesson.ts";
@@ -27,13 +28,15 @@ interface ScriptedPoint extends RunPoint {
   readonly script: readonly ScriptedAction[];
 }
 
-/** A step's question or its result, with the run that leads there. */
+/** A step's question, its result or a lecture's ending, with the run that leads there. */
 export interface Slide extends ScriptedPoint {
   readonly chapter: ChapterTitle;
   /** The `step` parameter. */
   readonly name: string;
-  readonly at: "question" | "result";
+  readonly at: "question" | "result" | "ending";
   readonly step: ChapterStep;
+  /** An ending keeps the run and the step of the result before it. */
+  readonly ending?: Ending;
 }
 
 /** Manual mode stops the timers, so the scripts alone give every time, without a rehearsal. */

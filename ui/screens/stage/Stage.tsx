@@ -12,7 +12,10 @@ import { openingText } from "../../shared/openingText.ts";
 import { Subject } from "../lab/Subject.tsx";
 import { useTab } from "../lab/tools/tabs.ts";
 import { Tools } from "../lab/tools/Tools.tsx";
+import type { Ending } from "../lesson/projector/stage.ts";
 import { useStageKeys } from "../lesson/projector/useStageKeys.ts";
+import { BlankScreen } from "./BlankScreen.tsx";
+import { EndingSlide } from "./EndingSlide.tsx";
 import { StageBar } from "./StageBar.tsx";
 import "./stage.css";
 
@@ -26,15 +29,18 @@ export function Stage(): ReactNode {
   useStageKeys();
   const isBusy = useView(({ stage, playback }) => stage == null || playback.isActing === true);
   const isAsking = useView(({ stage }) => stage?.question != null);
+  const ending = useView(endingOf);
   const kind = useView(
     ({ selection, world }) =>
       selection?.kind ?? (world === null || world.raft.followed?.isManual ? "log" : "board"),
   );
   return (
     <main className="stage-screen" aria-busy={isBusy}>
-      <Words hasLegend={kind === "log"} />
+      <Words hasLegend={kind === "log" && ending === null} />
       <div className="stage-picture">
-        {kind === "log" ? (
+        {ending !== null ? (
+          <EndingSlide {...ending} />
+        ) : kind === "log" ? (
           <Scene {...TABLE} isAnswerHidden={isAsking} />
         ) : LARGE.has(kind) ? (
           <Subject />
@@ -44,9 +50,14 @@ export function Stage(): ReactNode {
       </div>
       <StageBar />
       {kind === "events" ? null : <HiddenEvents />}
+      {isBusy ? <p className="loading-note">Loading…</p> : null}
+      <BlankScreen />
     </main>
   );
 }
+
+const endingOf = ({ stage, selection }: PageState): Ending | null =>
+  selection === null ? (stage?.ending ?? null) : null;
 
 /** A longer headline is set in smaller type, so that the table stays in place. */
 const SHORT_MAX = 60;
@@ -82,6 +93,8 @@ function wordsOf(state: PageState): {
   const { stage, sentence, selection, explanation, message, scenario } = state;
   if (selection?.kind === "why")
     return { headline: explanation?.title ?? "Why?", reason: plainText(explanation?.answer ?? []) };
+  const ending = endingOf(state);
+  if (ending !== null) return { headline: ending.title, reason: "" };
   if (stage?.question != null) return { headline: stage.question, reason: stage.note ?? "" };
   if (message !== null && message !== "missing")
     return { headline: plainText(message.headline), reason: "" };

@@ -35,6 +35,20 @@ export function StageBar(): ReactNode {
       >
         <span className="cut-short">{stage?.chapter?.title ?? title}</span> <Icon name="down" />
       </button>
+      {stage?.isOffScript ? (
+        <button
+          type="button"
+          className="button stage-return"
+          aria-keyshortcuts="Home"
+          onClick={() => dispatch({ kind: "stage", move: "script" })}
+        >
+          Back to the script
+        </button>
+      ) : stage?.position ? (
+        <span className="stage-position">
+          {stage.position.step} of {stage.position.stepCount}
+        </span>
+      ) : null}
       <div className="stage-actions">
         {selected === "message" ? (
           <Actions />
@@ -82,6 +96,7 @@ export function StageBar(): ReactNode {
         type="button"
         className="button primary stage-forward"
         aria-keyshortcuts="PageDown"
+        aria-disabled={stage?.forwardLabel === null}
         onClick={() => dispatch({ kind: "stage", move: "forward" })}
       >
         {stage?.forwardLabel ?? "Forward"} <Icon name="send" />

@@ -1,0 +1,24 @@
+import type { ReactNode } from "react";
+import { absoluteUrl, workshopAddress } from "../learn/lessonAddress.ts";
+import { LessonLink } from "../learn/LessonLink.tsx";
+import type { Ending } from "../lesson/projector/stage.ts";
+
+/** A lecture's rules, and its homework with a URL that the class can copy from the wall. */
+export function EndingSlide({ rules, homework }: Ending): ReactNode {
+  const address = workshopAddress(homework.id);
+  return (
+    <div className="stage-ending">
+      <ul aria-label="Rules">
+        {rules.map(([section, rule]) => (
+          <li key={rule}>
+            <b>{section}</b> {rule}
+          </li>
+        ))}
+      </ul>
+      <p>
+        <b>Homework:</b> <LessonLink to={address}>{homework.title}</LessonLink>
+        <code>{absoluteUrl(address, location.href)}</code>
+      </p>
+    </div>
+  );
+}
