@@ -128,7 +128,8 @@ export class Serving {
       isRegistered: () =>
         state.metadata.nodes.get(config.id)?.incarnation === partitions.incarnation,
       propose: (command) => metadataLog.propose(command),
-      onProgress: () => {
+      onProgress: (key) => {
+        partitions.changes.note(key);
         partitions.mayCompleteRequests = true;
       },
     });
@@ -338,7 +339,7 @@ export class Serving {
   #completeRequests(): void {
     const { partitions } = this.#context;
     if (!partitions.mayCompleteRequests && this.#transactions?.isDue !== true) return;
-    for (const led of partitions.led.values()) raiseHighWatermark(this.#context, led);
+    for (const led of partitions.uncommitted()) raiseHighWatermark(this.#context, led);
     // Followers' fetches complete last, so that they carry whatever these steps append.
     do {
       this.produce.completePending();

@@ -2,7 +2,7 @@ import { required } from "../../base/assert.ts";
 import { NO_BYTES } from "../../base/bytes.ts";
 import { leaderEpoch, offset } from "../../base/ids.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
-import { topicOfId } from "../../metadata/index.ts";
+import { partitionKey, topicOfId } from "../../metadata/index.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
 import type {
@@ -16,6 +16,7 @@ import type { Origin } from "../outbox.ts";
 import { isReturning } from "../replicas/highWatermark.ts";
 import type { IsrKeeper } from "../replicas/isr.ts";
 import type { LedPartition } from "../replicas/ledPartition.ts";
+import type { Busy } from "../replicas/partitionChanges.ts";
 import { sizeOfRead } from "../replicas/replicaLog.ts";
 import type { EpochEnd, ReplicaLog } from "../replicas/replicaLog.ts";
 import type { Throttle } from "../replicas/throttle.ts";
@@ -28,6 +29,7 @@ import { endOfEpochIn, ledLogFor, READ_COMMITTED } from "./partitions/ledLog.ts"
 import type { ServedLog } from "./partitions/ledLog.ts";
 import { preferredReadReplica } from "./partitions/replicaSelector.ts";
 import type { ServingContext } from "./servingContext.ts";
+import { WaitingRequests } from "./waitingRequests.ts";
 
 /** A fetch that is waiting for enough bytes or for a disk read. */
 export interface PendingFetch {
@@ -102,7 +104,11 @@ export class Fetch {
   readonly #isr: IsrKeeper;
   readonly #reader: SegmentReader;
   readonly #throttle: Throttle;
-  #pending: WaitingFetch[] = [];
+  readonly #waiting: WaitingRequests<WaitingFetch>;
+  /** For each follower that sends partial fetches, the partitions of which it lacks records. */
+  readonly #lacking = new Map<NodeId, Busy<LedPartition>>();
+  /** The brokers as of the last call of `completePending`. */
+  #nodes: ClusterMetadata["nodes"] | null = null;
 
   constructor(context: ServingContext, isr: IsrKeeper, reader: SegmentReader, throttle: Throttle) {
     this.sessions = new FetchSessions(context.clock);
@@ -110,10 +116,11 @@ export class Fetch {
     this.#isr = isr;
     this.#reader = reader;
     this.#throttle = throttle;
+    this.#waiting = new WaitingRequests(context.clock, context.partitions.changes);
   }
 
   get pending(): readonly PendingFetch[] {
-    return this.#pending;
+    return this.#waiting.all;
   }
 
   handle(origin: Origin, received: FetchRequest): void {
@@ -162,7 +169,13 @@ export class Fetch {
       unknown,
     };
     if (request.replicaId !== -1) this.#updateFollower(request.replicaId, pending);
-    if (!this.#tryRespond(pending)) this.#pending.push(pending);
+    if (this.#tryRespond(pending)) return;
+    const keys = states.map((one, at) => {
+      const { topic, partition } = itemAt(request.partitions, at);
+      return "log" in one ? one.log.key : partitionKey(topic, partition);
+    });
+    this.#waiting.add(pending, keys);
+    if (mustPoll(pending)) this.#waiting.wake(pending);
   }
 
   #existenceError({ topic, topicId, partition }: FetchPartition): ErrorCode | null {
@@ -276,19 +289,24 @@ export class Fetch {
 
   /** Drops the pending fetches of a closed connection. */
   disconnected(connection: number): void {
-    this.#pending = this.#pending.filter(({ origin }) => connectionOf(origin) !== connection);
+    this.#waiting.disconnected(connection);
   }
 
   isAnyOverdue(): boolean {
-    const { nowUs } = this.#context.clock;
-    return this.#pending.some(({ deadlineUs }) => nowUs >= deadlineUs);
+    return this.#waiting.isAnyOverdue;
   }
 
   /** Responds to all fetches that have enough bytes or have timed out. */
   completePending(): void {
-    if (this.#pending.length === 0) return;
-    const rest = this.#pending.filter((pending) => !this.#tryRespond(pending));
-    if (rest.length < this.#pending.length) this.#pending = rest;
+    const { nodes } = this.#context.state.metadata;
+    // A consumer's preferred replica depends on the racks and sessions of the brokers.
+    if (nodes !== this.#nodes) for (const one of this.#waiting.all) this.#waiting.wake(one);
+    this.#nodes = nodes;
+    this.#waiting.complete((pending) => {
+      if (this.#tryRespond(pending)) return true;
+      if (mustPoll(pending)) this.#waiting.wake(pending);
+      return false;
+    });
   }
 
   /** Resolves topic ids, which replace names from version 13 on (KIP-516). */
@@ -351,13 +369,22 @@ export class Fetch {
   #omittedPartitions({ request, states }: WaitingFetch): readonly FetchPartitionResponse[] {
     const { replicaId, isPartial } = request;
     if (isPartial !== true || replicaId === -1) return [];
-    const lacking = new Set<ReplicaLog>();
-    for (const { log, followers } of this.#context.partitions.led.values()) {
-      const end = followers.get(replicaId)?.logEndOffset;
-      if (end !== undefined && end < this.#readableEnd(log, replicaId)) lacking.add(log);
-    }
+    const lacking = new Set(this.#lackedBy(replicaId).map(({ log }) => log));
     for (const state of states) if ("log" in state) lacking.delete(state.log);
     return [...lacking].map((log) => emptyResponse(log, ErrorCode.NONE));
+  }
+
+  #lackedBy(follower: NodeId): readonly LedPartition[] {
+    const { changes, led } = this.#context.partitions;
+    let lacking = this.#lacking.get(follower);
+    if (lacking === undefined) {
+      lacking = changes.watch(led, ({ log, followers }) => {
+        const end = followers.get(follower)?.logEndOffset;
+        return end !== undefined && end < this.#readableEnd(log, follower);
+      });
+      this.#lacking.set(follower, lacking);
+    }
+    return lacking();
   }
 
   #tryRespond(pending: WaitingFetch): boolean {
@@ -519,6 +546,11 @@ export class Fetch {
 /** The lists of a fetch are parallel to its request's partitions. */
 function itemAt<Item>(items: readonly Item[], at: number): Item {
   return required(items[at], "a fetch must have one item for each of its partitions");
+}
+
+/** Whether a follower's fetch also waits for the partitions that it omits, or for a throttle. */
+function mustPoll({ request, states }: WaitingFetch): boolean {
+  return request.isPartial === true || states.some((state) => "allowedBytes" in state);
 }
 
 /** Consumers that predate KIP-392 must read from the leader. */

@@ -1,11 +1,11 @@
 import type { Offset } from "../../base/ids.ts";
+import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import { decodeRecordBatch, ErrorCode } from "../../wire/index.ts";
 import type {
   ListOffsetsPartition,
   ListOffsetsPartitionResponse,
   ListOffsetsRequest,
 } from "../../wire/index.ts";
-import { connectionOf } from "../outbox.ts";
 import type { Origin } from "../outbox.ts";
 import type { ReplicaLog, StoredBatch } from "../replicas/replicaLog.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
@@ -13,6 +13,7 @@ import { distinctPartitions } from "./partitions/distinctPartitions.ts";
 import { ledLogFor, READ_COMMITTED } from "./partitions/ledLog.ts";
 import type { ServingContext } from "./servingContext.ts";
 import { TimeSearch } from "./partitions/timeSearch.ts";
+import { WaitingRequests } from "./waitingRequests.ts";
 
 /** Older clients do not know OFFSET_NOT_AVAILABLE. */
 const OFFSET_NOT_AVAILABLE_SINCE = 5;
@@ -51,6 +52,8 @@ interface Lookup {
 
 interface PendingRequest {
   readonly origin: Origin;
+  /** Infinite, because the request waits only for the disk. */
+  readonly deadlineUs: number;
   readonly replicaId: number;
   readonly isReadCommitted: boolean;
   /** The error to return until the leader knows the high watermark. */
@@ -62,11 +65,12 @@ interface PendingRequest {
 export class ListOffsets {
   readonly #context: ServingContext;
   readonly #reader: SegmentReader;
-  #pending: PendingRequest[] = [];
+  readonly #waiting: WaitingRequests<PendingRequest>;
 
   constructor(context: ServingContext, reader: SegmentReader) {
     this.#context = context;
     this.#reader = reader;
+    this.#waiting = new WaitingRequests(context.clock, context.partitions.changes);
   }
 
   handle(origin: Origin, request: ListOffsetsRequest, apiVersion: number): void {
@@ -79,19 +83,21 @@ export class ListOffsets {
     const lookups = distinctPartitions(partitions).map(({ item, isRepeated }) =>
       lookupOf(item, isRepeated, apiVersion),
     );
-    const pending = { origin, replicaId, isReadCommitted, errorWhileUnknown, lookups };
-    if (!this.#tryRespond(pending)) this.#pending.push(pending);
+    const deadlineUs = Number.POSITIVE_INFINITY;
+    const pending = { origin, deadlineUs, replicaId, isReadCommitted, errorWhileUnknown, lookups };
+    if (this.#tryRespond(pending)) return;
+    const keys = partitions.map(({ topic, partition }) => partitionKey(topic, partition));
+    this.#waiting.add(pending, keys);
   }
 
   /** Drops the pending requests of a closed connection. */
   disconnected(connection: number): void {
-    this.#pending = this.#pending.filter(({ origin }) => connectionOf(origin) !== connection);
+    this.#waiting.disconnected(connection);
   }
 
   /** Responds to all requests whose batches have been read. */
   completePending(): void {
-    if (this.#pending.length === 0) return;
-    this.#pending = this.#pending.filter((pending) => !this.#tryRespond(pending));
+    this.#waiting.complete((pending) => this.#tryRespond(pending));
   }
 
   #tryRespond(pending: PendingRequest): boolean {

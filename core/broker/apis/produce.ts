@@ -43,6 +43,7 @@ import { producerLimitRejection } from "./partitions/producerLimit.ts";
 import { Verifications } from "./partitions/verifications.ts";
 import { isForOtherTopic, withSeenTopics } from "./forwarding/seenTopics.ts";
 import type { ServingContext } from "./servingContext.ts";
+import { WaitingRequests } from "./waitingRequests.ts";
 
 /**
  * The write path. Every produce request takes the same steps, regardless of `acks`:
@@ -54,7 +55,7 @@ import type { ServingContext } from "./servingContext.ts";
  */
 export class Produce {
   readonly #context: ServingContext;
-  #pending: PendingProduce[] = [];
+  readonly #waiting: WaitingRequests<PendingProduce>;
   /** Null until the first transactional batch. */
   #verifications: Verifications | null = null;
   /** The number of bytes that were decompressed for each request. */
@@ -62,6 +63,7 @@ export class Produce {
 
   constructor(context: ServingContext) {
     this.#context = context;
+    this.#waiting = new WaitingRequests(context.clock, context.partitions.changes);
   }
 
   /** Appends the records, and leaves the request pending until the condition for `acks` is met. */
@@ -71,7 +73,9 @@ export class Produce {
     const deadlineUs = this.#deadlineUs(acks, request.timeoutMs);
     const pending = { origin, acks, deadlineUs, partitions } as const;
     if (request.acks === 0) return this.#respond(pending, 0);
-    this.#pending.push(pending);
+    const keys = partitions.map(({ key }) => key);
+    this.#waiting.add(pending, keys);
+    this.#waiting.wake(pending);
     this.#context.partitions.mayCompleteRequests = true;
   }
 
@@ -118,6 +122,7 @@ export class Produce {
           : { ...verified, isValidated: false };
       const decided = this.#decided(origin, request, requested, result);
       Object.assign(one, decided);
+      log.noteChange();
       this.#context.partitions.mayCompleteRequests = true;
       return decided.errorCode === null;
     };
@@ -221,10 +226,10 @@ export class Produce {
 
   /** Responds to all requests whose result is now known. */
   completePending(): void {
-    this.#pending = this.#pending.filter((pending) => {
-      if (!this.#isComplete(pending)) return true;
+    this.#waiting.complete((pending) => {
+      if (!this.#isComplete(pending)) return false;
       this.#respond(pending, pending.acks);
-      return false;
+      return true;
     });
   }
 
@@ -371,9 +376,9 @@ export class Produce {
   /** Whether the leader is too far ahead of its followers: see `BrokerConfig.uncommittedBytesMax`. */
   #isTooFarAhead(led: LedPartition): boolean {
     const { uncommittedBytesMax: bytesMax } = this.#context.config;
-    const all = this.#context.partitions.led;
+    const { led: all, uncommitted } = this.#context.partitions;
     if (bytesMax === undefined || led.uncommittedBytes <= bytesMax / all.size) return false;
-    return [...all.values()].reduce((sum, one) => sum + one.uncommittedBytes, 0) > bytesMax;
+    return uncommitted().reduce((sum, one) => sum + one.uncommittedBytes, 0) > bytesMax;
   }
 
   /**
@@ -415,8 +420,8 @@ export class Produce {
   handleForwardedResponse(from: NodeId, correlationId: number, response: ProduceResponse): void {
     const [result] = response.partitions;
     if (result === undefined) return;
-    for (const { partitions } of this.#pending) {
-      for (const one of partitions) {
+    for (const pending of this.pending) {
+      for (const one of pending.partitions) {
         const { waits } = one;
         if (waits.kind !== "leader" || waits.correlationId !== correlationId) continue;
         if (waits.leader !== from || one.errorCode !== null) continue;
@@ -425,6 +430,7 @@ export class Produce {
         one.recordErrors = result.recordErrors;
         one.baseOffset = result.baseOffset;
         one.logAppendTimeMs = result.logAppendTimeMs ?? NO_TIMESTAMP;
+        this.#waiting.wake(pending);
         this.#context.partitions.mayCompleteRequests = true;
       }
     }
@@ -476,17 +482,16 @@ export class Produce {
   }
 
   get pending(): readonly PendingProduce[] {
-    return this.#pending;
+    return this.#waiting.all;
   }
 
   isAnyOverdue(): boolean {
-    const { nowUs } = this.#context.clock;
-    return this.#pending.some(({ deadlineUs }) => nowUs >= deadlineUs);
+    return this.#waiting.isAnyOverdue;
   }
 
   /** Drops the pending requests of a closed connection. Their records stay in the log. */
   disconnected(connection: number): void {
-    this.#pending = this.#pending.filter(({ origin }) => connectionOf(origin) !== connection);
+    this.#waiting.disconnected(connection);
   }
 }
 

@@ -70,8 +70,8 @@ interface RaftPartitionsParts {
   readonly isRegistered: () => boolean;
   /** See `MetadataLog.propose`. */
   readonly propose: (command: MetadataCommand) => boolean;
-  /** Called when a pending request may be able to complete. */
-  readonly onProgress: () => void;
+  /** Called when a pending request for this partition may be able to complete. */
+  readonly onProgress: (key: PartitionKey) => void;
 }
 
 /**
@@ -206,7 +206,7 @@ export class RaftPartitions {
     this.#queue = this.#queue.filter((one) => one !== group);
     this.#waiting = this.#waiting.filter((one) => one !== group);
     this.#parts.store.drop(group.group, group.snapshots);
-    this.#parts.onProgress();
+    this.#parts.onProgress(key);
   }
 
   /** Called for a partition that has no replica on this node, whose group may still be on its disk. */
@@ -444,7 +444,7 @@ export class RaftPartitions {
       this.#observer?.ran(group);
       group.reads?.run();
       if (group.memberSnapshots.isCopying) this.#copying.add(group);
-      if (group.state.appliedIndex > appliedIndex) this.#parts.onProgress();
+      if (group.state.appliedIndex > appliedIndex) this.#parts.onProgress(group.key);
       const isWaiting = group.openReady !== null;
       if (isWaiting && !group.isWaiting) this.#waiting.push(group);
       if (!isWaiting && group.isWaiting) isAnyDone = true;
@@ -510,7 +510,7 @@ export class RaftPartitions {
     this.#leaders.set(group.key, leader);
     if (group.raft.role === "leader") this.#unreported.add(group);
     else this.#unreported.delete(group);
-    this.#parts.onProgress();
+    this.#parts.onProgress(group.key);
   }
 
   /** Reports this node's leadership until the metadata reflects it. */

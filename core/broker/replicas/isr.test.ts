@@ -10,6 +10,7 @@ import { nodeFixture, partitionFixture } from "../testing/fixtures.ts";
 import { batchOf, produceResult, TestCluster } from "../testing/testCluster.ts";
 import { IsrKeeper } from "./isr.ts";
 import { LedPartition } from "./ledPartition.ts";
+import { PartitionChanges } from "./partitionChanges.ts";
 import { ReplicaLog, storedBatch } from "./replicaLog.ts";
 
 function createCluster(config = {}): TestCluster {
@@ -123,6 +124,7 @@ describe("a follower rejoins the ISR only when it has", () => {
       out: new Outbox(false, 0),
       metadataLog: { propose: (command: MetadataCommand) => proposed.push(command) > 0 },
       state: { metadata: { ...EMPTY_METADATA, nodes: new Map([[nodeId(2), follower]]) } },
+      partitions: { led: new Map(), changes: new PartitionChanges() },
     } as unknown as PartitionsContext);
     return { fetchedAt: (at) => isr.followerFetched(led, nodeId(2), offset(at), 7), proposed };
   }
@@ -173,7 +175,7 @@ test("a single-replica ISR grows again under steady load", () => {
 
 describe("the maximal ISR (KIP-497)", () => {
   test("that has a lagging follower is canceled once per retry interval", () => {
-    const log = { logEndOffset: 4, durableEndOffset: 4, epochStarts: () => [] };
+    const log = { logEndOffset: 4, durableEndOffset: 4, noteChange: () => {} };
     const partition = new LedPartition(partitionFixture({ isr: [nodeId(1)] }), 2, log as never, 0);
     partition.proposed([1, 2].map(nodeId), 0);
     const proposedAtUs: number[] = [];
@@ -183,7 +185,7 @@ describe("the maximal ISR (KIP-497)", () => {
       out: { event: () => {} },
       clock,
       metadataLog: { propose: () => proposedAtUs.push(clock.nowUs) > 0 },
-      partitions: { led: new Map([["orders-0", partition]]) },
+      partitions: { led: new Map([["orders-0", partition]]), changes: new PartitionChanges() },
     } as unknown as PartitionsContext);
     for (; clock.nowUs <= 100; clock.nowUs += 10) isr.tick();
     expect(proposedAtUs).toEqual([30, 60, 90]);

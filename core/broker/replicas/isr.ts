@@ -5,6 +5,7 @@ import { leaderProposed } from "../event.ts";
 import { mayJoinIsr, raiseHighWatermark } from "./highWatermark.ts";
 import { NOT_CAUGHT_UP } from "./ledPartition.ts";
 import type { FollowerProgress, LedPartition } from "./ledPartition.ts";
+import type { Busy } from "./partitionChanges.ts";
 
 /**
  * Maintains the in-sync replicas of the partitions that this broker leads. Every change is proposed
@@ -12,9 +13,12 @@ import type { FollowerProgress, LedPartition } from "./ledPartition.ts";
  */
 export class IsrKeeper {
   readonly #context: PartitionsContext;
+  readonly #unsettled: Busy<LedPartition>;
 
   constructor(context: PartitionsContext) {
+    const { changes, led } = context.partitions;
     this.#context = context;
+    this.#unsettled = changes.watch(led, isUnsettled);
   }
 
   /** A follower's fetch offset acknowledges everything below it. */
@@ -38,7 +42,7 @@ export class IsrKeeper {
   }
 
   tick(): void {
-    for (const led of this.#context.partitions.led.values()) {
+    for (const led of this.#unsettled()) {
       this.#shrink(led);
       this.#cancelExpansion(led);
     }
@@ -55,6 +59,7 @@ export class IsrKeeper {
     else if (fetchOffset >= progress.leaderEndOffsetAtFetch) {
       progress.caughtUpAtUs = Math.max(progress.caughtUpAtUs, progress.fetchedAtUs);
     }
+    if (progress.logEndOffset !== fetchOffset) led.log.noteChange();
     progress.logEndOffset = fetchOffset;
     progress.fetchedAtUs = nowUs;
     progress.leaderEndOffsetAtFetch = leaderEnd;
@@ -140,4 +145,12 @@ export class IsrKeeper {
     const cause = isr.length > led.metadata.isr.length ? "caughtUp" : "lagging";
     if (out.wantsEvents) out.event({ kind: "isrProposed", topic, partition, isr, reason, cause });
   }
+}
+
+/** Whether the mere passing of time may call for a proposal. */
+function isUnsettled({ proposals, followers, metadata, log }: LedPartition): boolean {
+  for (const [replica, { logEndOffset }] of followers) {
+    if (logEndOffset < log.durableEndOffset && metadata.isr.includes(replica)) return true;
+  }
+  return proposals.length > 0;
 }

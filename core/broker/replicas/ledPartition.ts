@@ -55,6 +55,8 @@ export class LedPartition {
    * the high watermark may already have been committed by an earlier leader.
    */
   readonly epochStartOffset: Offset;
+  /** The partition's place in the order of those that the broker leads. */
+  rank = 0;
   #minInsyncReplicas = 0;
   readonly #followers = new Map<NodeId, FollowerProgress>();
   #metadata: PartitionMetadata;
@@ -119,6 +121,7 @@ export class LedPartition {
   /** Records that an ISR change was sent to the controller. Only the broker calls this. */
   proposed(isr: readonly NodeId[], nowUs: number): void {
     this.#proposals.push({ isr, proposedAtUs: nowUs });
+    this.log.noteChange();
   }
 
   /**

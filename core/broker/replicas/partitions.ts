@@ -11,6 +11,8 @@ import { joinsOf } from "../../metadata/raftGroup.ts";
 import type { Clock } from "../clock.ts";
 import type { Outbox } from "../outbox.ts";
 import { LedPartition } from "./ledPartition.ts";
+import { PartitionChanges } from "./partitionChanges.ts";
+import type { Busy } from "./partitionChanges.ts";
 import { FIRST_OFFSET, ReplicaLog } from "./replicaLog.ts";
 
 /** A partition that this broker fetches from its leader. */
@@ -42,7 +44,15 @@ export class Partitions {
   readonly #epochsFollowed = new Map<NodeId, number>();
   readonly #ledBeforeRestart = new Map<PartitionKey, PartitionMetadata>();
   readonly #known = new Map<PartitionKey, PartitionMetadata>();
-  /** Set whenever a pending request may have become completable (Kafka: DelayedOperationPurgatory). */
+  readonly changes = new PartitionChanges();
+  /** The logs whose last records are not durable yet. */
+  readonly unsynced: Busy<ReplicaLog>;
+  /** The led partitions that have records above the high watermark. */
+  readonly uncommitted: Busy<LedPartition> = this.changes.watch(
+    this.#led,
+    ({ log }) => log.highWatermark < log.logEndOffset,
+  );
+  /** Set whenever a pending request may have become completable. `changes` determines which ones. */
   mayCompleteRequests = false;
   /** True once a consumer has read from a partition that this broker follows. */
   hasFollowerReads = false;
@@ -76,6 +86,8 @@ export class Partitions {
   ) {
     this.#self = self;
     this.logs = logs;
+    for (const log of logs.values()) this.changes.track(log);
+    this.unsynced = this.changes.watch(logs, (log) => log.durableEndOffset < log.logEndOffset);
     this.#recoveredIndex = recoveredIndex;
     this.incarnation = incarnation;
     this.#isCaughtUp = recoveredIndex === NO_INDEX;
@@ -125,8 +137,7 @@ export class Partitions {
 
   /** Called when the WAL is durable up to this sequence number. */
   makeDurable(sequence: number): void {
-    for (const log of this.logs.values()) {
-      if (log.durableEndOffset === log.logEndOffset) continue;
+    for (const log of this.unsynced()) {
       if (!log.makeDurable(sequence)) continue;
       this.mayCompleteRequests = true;
       if (!this.#out.wantsEvents) continue;
@@ -137,8 +148,9 @@ export class Partitions {
 
   /** Called with a partition's new metadata. `index` is the entry that changed it, or null for a snapshot. */
   changed(metadata: PartitionMetadata, topic: TopicMetadata, index: Index | null): void {
-    if (!this.#canVote()) return;
     const key = partitionKey(metadata.topic, metadata.partition);
+    this.changes.note(key);
+    if (!this.#canVote()) return;
     const before = this.#known.get(key);
     this.#known.set(key, metadata);
     this.#emitChanges(before, metadata);
@@ -150,6 +162,7 @@ export class Partitions {
     const key = partitionKey(topic, partition);
     const before = this.#known.get(key);
     this.#known.delete(key);
+    this.changes.note(key);
     if (this.#isCaughtUp && this.logs.has(key)) this.#drop(key, before);
   }
 
@@ -236,6 +249,7 @@ export class Partitions {
     this.raft?.removed(key);
     if (log === undefined) return;
     this.logs.delete(key);
+    this.changes.note(key);
     this.dropped.push(log);
   }
 
@@ -278,8 +292,11 @@ export class Partitions {
     } else {
       const { minInsyncReplicas } = topic.config;
       const { nowUs } = this.#clock;
-      this.#led.set(key, new LedPartition(metadata, minInsyncReplicas, log, nowUs, ledBefore));
+      const led = new LedPartition(metadata, minInsyncReplicas, log, nowUs, ledBefore);
+      led.rank = this.changes.nextRank();
+      this.#led.set(key, led);
     }
+    this.changes.note(key);
   }
 
   /**
@@ -319,6 +336,7 @@ export class Partitions {
     if (log === undefined) {
       log = new ReplicaLog(topic, partition, topicId);
       this.logs.set(key, log);
+      this.changes.track(log);
     }
     log.producers.mayContinue = this.mayContinue;
     return log;

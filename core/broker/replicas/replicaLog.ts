@@ -204,6 +204,10 @@ export class ReplicaLog {
   readonly flushed: FlushedPart;
   /** True if the current WAL segment records this log's topic ID. */
   isInWal = false;
+  /** The log's place in the order of the broker's replicas. */
+  rank = 0;
+  /** Wakes the requests and the background work that depend on this partition. Only the broker calls this. */
+  noteChange: () => void = () => {};
   readonly #batches: StoredBatch[] = [];
   /** The byte position of each batch, followed by the end position of the last one. */
   readonly #positions: number[] = [0];
@@ -289,6 +293,7 @@ export class ReplicaLog {
   #updateLogStart(): void {
     this.logStartOffset = offset(Math.max(this.#deletedTo, this.#expiredTo, this.firstOffset));
     this.#forgetDeletedTransactions();
+    this.noteChange();
   }
 
   /**
@@ -333,6 +338,7 @@ export class ReplicaLog {
     if (sequence === 0) this.#durableEndOffset = this.logEndOffset;
     if (batch.bytes === null) this.#droppedCount = this.#batches.length;
     this.producers.appended(batch);
+    this.noteChange();
     if (!isCompacted(batch)) return;
     this.tombstoneRemoval = { endOffset: this.logEndOffset };
     this.#forgetDeletedTransactions();
@@ -351,6 +357,7 @@ export class ReplicaLog {
     const last = this.#batches.findLast((batch) => batch.sequence <= sequence);
     if (last === undefined || last.lastOffset < this.#durableEndOffset) return false;
     this.#durableEndOffset = offset(last.lastOffset + 1);
+    this.noteChange();
     return true;
   }
 
@@ -360,6 +367,7 @@ export class ReplicaLog {
     assert(to <= this.logEndOffset, `${this.key}: the high watermark must be inside the log`);
     this.#highWatermark = to;
     this.producers.transactions.replicatedTo(to);
+    this.noteChange();
     return true;
   }
 
@@ -439,6 +447,7 @@ export class ReplicaLog {
     this.#droppedCount = this.#batchAt(heldFrom);
     // Compaction may have merged the last evicted batch with later ones.
     if ((batches[this.#droppedCount]?.baseOffset ?? heldFrom) < heldFrom) this.#droppedCount++;
+    this.noteChange();
   }
 
   #checkReplacement(from: Offset, end: Offset, by: readonly StoredBatch[]): void {
@@ -460,6 +469,7 @@ export class ReplicaLog {
     if (entries.length === 0) return;
     this.producers.transactions.keepOnly(checkpoint.offset, end, entries);
     checkpoint.advance(entries);
+    this.noteChange();
     for (const [at, entry] of entries.entries()) {
       if ("producerBatches" in entry)
         this.#batches[first + at] = { ...entry, producerBatches: NONE };

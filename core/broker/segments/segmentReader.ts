@@ -137,6 +137,7 @@ export class SegmentReader implements DiskUser {
   #settle(read: Read, bytes: Uint8Array, aborted?: ReadTicket["aborted"]): void {
     read.ticket.aborted = aborted;
     read.ticket.result = afterEmpty(read, bytes);
+    read.log.noteChange();
     this.#partitions.mayCompleteRequests = true;
   }
 }

@@ -18,7 +18,15 @@ export const ALIASES: readonly Alias[] = [
   ],
   ["core/broker/controller/elector.ts", 'import { hasQuorum } from "../../metadata/majority.ts";'],
   ["core/broker/apis/fetch.ts", "const sizeOf = sizeOfRead;"],
+  [
+    "core/broker/apis/fetch.ts#Fetch",
+    "get #pending(): WaitingFetch[] { return [...this.#waiting.all]; }",
+  ],
   ["core/broker/apis/produce.ts", "const DISK_TIMEOUT_MS_MIN = 2_000;"],
+  [
+    "core/broker/apis/produce.ts#Produce",
+    "get #pending(): PendingProduce[] { return [...this.pending]; }",
+  ],
   ["core/broker/apis/partitions/verifications.ts", "const FIRST_BATCHES_KEPT = 10_000;"],
   [
     "core/broker/apis/partitions/verifications.ts#Verifications",

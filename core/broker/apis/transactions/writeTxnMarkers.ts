@@ -1,4 +1,5 @@
 import { assert, required } from "../../../base/assert.ts";
+import { partitionKey } from "../../../metadata/clusterMetadata.ts";
 import {
   ErrorCode,
   readBatchHeader,
@@ -21,6 +22,7 @@ import { ledLogFor } from "../partitions/ledLog.ts";
 import { acknowledgement } from "../produce.ts";
 import type { ServingContext } from "../servingContext.ts";
 import { localLogFor } from "../tools/localLog.ts";
+import { WaitingRequests } from "../waitingRequests.ts";
 
 type Request = RequestOf<"writeTxnMarkers">;
 type RequestedMarker = Request["markers"][number];
@@ -43,11 +45,12 @@ const BUMPS_EPOCH_SINCE = 2;
 export class WriteTxnMarkers {
   readonly #context: ServingContext;
   readonly #groups: Pick<GroupCoordinator, "markerAppended">;
-  #pending: PendingMarkers[] = [];
+  readonly #waiting: WaitingRequests<PendingMarkers>;
 
   constructor(context: ServingContext, groups: Pick<GroupCoordinator, "markerAppended">) {
     this.#context = context;
     this.#groups = groups;
+    this.#waiting = new WaitingRequests(context.clock, context.partitions.changes);
   }
 
   handle(origin: Origin, request: Request): void {
@@ -56,20 +59,22 @@ export class WriteTxnMarkers {
       marker.partitions.map(({ topic, partition }) => this.#write(marker, topic, partition)),
     );
     const deadlineUs = clock.nowUs + markersTimeoutUs(config);
-    this.#pending.push({ origin, request, deadlineUs, outcomes });
+    const pending = { origin, request, deadlineUs, outcomes };
+    const keys = request.markers.flatMap((marker) =>
+      marker.partitions.map(({ topic, partition }) => partitionKey(topic, partition)),
+    );
+    this.#waiting.add(pending, keys);
+    this.#waiting.wake(pending);
     partitions.mayCompleteRequests = true;
   }
 
   isAnyOverdue(): boolean {
-    return this.#context.clock.nowUs >= (this.#pending[0]?.deadlineUs ?? Infinity);
+    return this.#waiting.isAnyOverdue;
   }
 
   /** Responds to all requests whose result is now known. */
   completePending(): void {
-    // A response to this broker's own coordinator may cause another request.
-    const pending = this.#pending;
-    this.#pending = [];
-    this.#pending = pending.filter((one) => !this.#tryRespond(one)).concat(this.#pending);
+    this.#waiting.complete((pending) => this.#tryRespond(pending));
   }
 
   #tryRespond({ origin, request, deadlineUs, outcomes }: PendingMarkers): boolean {
