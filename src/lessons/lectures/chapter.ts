@@ -17,6 +17,11 @@ export interface ChapterStep
   readonly given?: readonly string[];
   /** The line below the outcome, which `checks` prove. */
   readonly note: string;
+  /**
+   * The evidence that each picture must draw: a text, or a mark's accessible name. "n2 n3: matchIndex 2" looks
+   * at both of these nodes, and "n1: not leader" requires an absence.
+   */
+  readonly visible?: Readonly<Record<"question" | "result", readonly string[]>>;
   /** Whether the logs show only terms, as in the paper's Figure 7. */
   readonly hidesRecords?: boolean;
 }

@@ -48,6 +48,10 @@ export const safety: Chapter = [
     act: { label: "Let n5 campaign", script: N5_CAMPAIGNS },
     note: "Figure 8 (b): only n2, whose log is more up to date, rejected it. n5 writes entry 2.",
     checks: ["raft orders-0 leader=n5 votes=(down - n5 n5 n5) logs=(down 22 2 2 23)"],
+    visible: {
+      question: ["n1 n2: record a", "n3 n4 n5: not record a"],
+      result: ["n2: No vote: its log is newer", "n3 n4: Voted for n5", "n5: Won term 3"],
+    },
   },
   {
     script: N1_RETURNS,

@@ -18,14 +18,19 @@ export function markupOf(
   ...parts: ReactNode[]
 ): string {
   const state = initialState();
-  const store = createStore((): PageState => ({
+  const playing: PageState = {
     ...state,
     world,
     route: { screen },
     branch: { ...state.branch, ...world.run },
     playback: { ...state.playback, mode: "live" },
-  }));
-  const port = { store, frames: { nowUs: () => world.nowUs } } as unknown as PagePort;
+  };
+  return markupIn(playing, box, ...parts);
+}
+
+export function markupIn(state: PageState, box: SceneBox, ...parts: ReactNode[]): string {
+  const store = createStore(() => state);
+  const port = { store, frames: { nowUs: () => state.world?.nowUs } } as unknown as PagePort;
   const boxed = createElement(SceneBoxContext, { value: box }, ...parts);
   return renderToStaticMarkup(createElement(PageProvider, { value: port }, boxed));
 }
