@@ -19,6 +19,7 @@ describe("npm run bench", () => {
     [["raft", "z"], 'Unknown workload "z" in suite raft. Choose from a, b, b1, c, d, ea, eb.\n'],
     [["raft", "--runs", "0"], '--runs must be a positive integer, got "0".\n'],
     [["nodes", "tea"], 'Unknown mistake "tea". See npm run bench -- nodes --help.\n'],
+    [["scale", "tea"], 'Unknown case "tea". See npm run bench -- scale --help.\n'],
     [["raft", "--fast"], "Unknown option '--fast'. See npm run bench -- --help.\n"],
     [
       ["broker", "--size", "ten"],

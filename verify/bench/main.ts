@@ -31,6 +31,7 @@ These benchmarks have their own options (npm run bench -- NAME --help):
   broker   throughput of three broker processes, compared with Apache Kafka
   start    startup time of a broker with a large data directory
   move     time and memory to reassign a large partition, in both replication modes
+  scale    CPU time of brokers with ten times the topics, partitions, groups or clients
   cluster  latency and throughput of the test cluster, measured with kafkajs
   faults   which planted bugs of eight small services exploreFaults finds
   replays  whether runs with real clients and faults replay to the same trace
@@ -48,6 +49,7 @@ const OTHERS: Readonly<Record<string, (args: readonly string[]) => Promise<void>
   broker: async (args) => (await import("./broker/measureBroker.ts")).measureBroker(args),
   start: async (args) => (await import("./broker/measureStart.ts")).measureStart(args),
   move: async (args) => (await import("./broker/measureMove.ts")).measureMove(args),
+  scale: async (args) => (await import("./broker/scale/measureScale.ts")).measureScale(args),
   cluster: async (args) => (await import("./core/cluster.ts")).measureCluster(args),
   faults: async (args) => (await import("./faults.ts")).measureFaults(args),
   replays: async (args) => (await import("./core/replays.ts")).measureReplays(args),

@@ -19,3 +19,9 @@ export function peakResidentBytesOf(pid: number): number {
   const peak = existsSync(status) && /^VmHWM:\s+(\d+) kB$/m.exec(readFileSync(status, "utf8"));
   return peak ? Number(peak[1]) * 1_024 : residentBytesOf(pid);
 }
+
+/** The CPU time that a process has used, in steps of 10 ms. Requires Linux. */
+export function cpuMsOf(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ");
+  return 10 * (Number(fields[11]) + Number(fields[12]));
+}
