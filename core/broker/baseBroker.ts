@@ -4,6 +4,7 @@ import type { Index, NodeId } from "../base/ids.ts";
 import { finish } from "../base/steps.ts";
 import { EMPTY_METADATA } from "../metadata/clusterMetadata.ts";
 import type { ClusterMetadata, PartitionKey } from "../metadata/clusterMetadata.ts";
+import { published } from "../metadata/published.ts";
 import type { RawNode, SnapshotMetadata } from "../raft/index.ts";
 import type { DiskImage } from "../wal/disk.ts";
 import type { SnapshotFile, WalWriter } from "../wal/index.ts";
@@ -286,7 +287,7 @@ export class BaseBroker {
 
   /** The cluster metadata up to `appliedIndex`, which may lag behind the controller's. */
   get metadata(): ClusterMetadata {
-    return this.#node?.context.state.metadata ?? EMPTY_METADATA;
+    return published(this.#node?.context.state.metadata ?? EMPTY_METADATA);
   }
 
   /** The last entry of the metadata log that this broker has applied. */

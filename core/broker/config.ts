@@ -139,7 +139,7 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
   readonly segmentBytesMax: number;
   /**
    * The number of applied entries between metadata snapshots. 0 disables snapshots, so the log only grows.
-   * Default: 1000.
+   * Every 1,000 topics and partitions extend the interval by this number. Default: 1000.
    */
   readonly snapshotEntries: number;
   /**

@@ -117,7 +117,7 @@ export class BrokerNode {
       store,
       storage,
       state,
-      intervalAfter: () => config.snapshotEntries,
+      intervalAfter: () => config.snapshotEntries * state.snapshotWeight,
       segmentBytesMax: config.segmentBytesMax,
       trailingEntries: config.snapshotTrailingEntries,
       events: out,

@@ -15,6 +15,7 @@ import {
   transferLeadership,
   updateIsr,
 } from "./partitionCommands.ts";
+import { published, unpublished } from "./published.ts";
 import { completeReassignment, prepareVoters, reassignPartition } from "./reassignment.ts";
 import { alterTopic, createPartitions, createTopic, deleteTopic } from "./topicCommands.ts";
 
@@ -22,8 +23,16 @@ import { alterTopic, createPartitions, createTopic, deleteTopic } from "./topicC
  * The replicated state machine. It is a pure, total function, so every node gets the same result for any
  * command in any state. A command may be stale by the time it is committed, so it is validated here, in log
  * order, and not only by its proposer. Unchanged parts of the state keep their identity.
+ *
+ * A command costs what it changes. The first read of a changed `topics` or `partitions` builds that map.
  */
 export function applyCommand(state: ClusterMetadata, command: MetadataCommand): CommandApplied {
+  const applied = applyToTables(unpublished(state), command);
+  return { ...applied, state: applied.noOpReason === null ? published(applied.state) : state };
+}
+
+/** `applyCommand` for the broker's own state, whose tables need not be real maps. */
+export function applyToTables(state: ClusterMetadata, command: MetadataCommand): CommandApplied {
   if ("topic" in command && command.kind !== "createTopic") {
     const { topic, topicId } = command;
     const isGone = topicId !== undefined && state.topics.get(topic)?.topicId !== topicId;
@@ -36,7 +45,10 @@ export function applyCommand(state: ClusterMetadata, command: MetadataCommand): 
 /** Binds a partition command to the ID that its topic has in `state`, the proposer's metadata. */
 export function withTopicId(state: ClusterMetadata, command: MetadataCommand): MetadataCommand {
   if (!("partition" in command) || command.topicId !== undefined) return command;
-  return { ...command, topicId: state.topics.get(command.topic)?.topicId ?? NO_TOPIC_ID };
+  return {
+    ...command,
+    topicId: unpublished(state).topics.get(command.topic)?.topicId ?? NO_TOPIC_ID,
+  };
 }
 
 /** If two commands request the same IDs, only the first takes effect and the other broker must retry. */

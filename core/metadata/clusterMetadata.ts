@@ -1,6 +1,7 @@
 import type { LeaderEpoch, NodeId, Offset, PartitionEpoch } from "../base/ids.ts";
 import type { DiskShortage, GroupHash, PartitionTarget, SeenEpochs } from "./command.ts";
 import type { OtherOptions } from "./otherOptionChanges.ts";
+import { indexBy } from "./table.ts";
 import type { TopicConfig } from "./topicOptions.ts";
 
 /** The state that the metadata log replicates. Immutable: applying a command returns a new value. */
@@ -129,6 +130,12 @@ export function partitionKey(topic: string, partition: number): PartitionKey {
   return `${topic}-${partition}`;
 }
 
+/** The keys of a topic's partitions, including those that have no replicas yet. */
+export function partitionKeysOf(of: TopicMetadata | undefined): PartitionKey[] {
+  if (of === undefined) return [];
+  return Array.from({ length: of.partitionCount }, (_, at) => partitionKey(of.topic, at));
+}
+
 /** The epochs that a command expects; it has no effect if they have changed (KIP-497). */
 export function seenEpochs(of: PartitionMetadata): PartitionTarget & SeenEpochs {
   const { topic, partition, leaderEpoch, partitionEpoch } = of;
@@ -192,20 +199,14 @@ export function isInternalTopic(topic: string): boolean {
   return topic.startsWith("__");
 }
 
-/** An index by topic ID, cached per topics map. Every change creates a new map. */
-const topicsOfIds = new WeakMap<ClusterMetadata["topics"], ReadonlyMap<string, TopicMetadata>>();
+const topicsWithId = indexBy<TopicMetadata>(({ topicId }) => topicId);
 
 /** Finds a topic by its 32 hex digits. The lookup is cached per map, so `topics` must not be modified. */
 export function topicOfId(
   topics: ClusterMetadata["topics"],
   topicId: string,
 ): TopicMetadata | undefined {
-  let byId = topicsOfIds.get(topics);
-  if (byId === undefined) {
-    byId = new Map([...topics.values()].map((topic) => [topic.topicId, topic]));
-    topicsOfIds.set(topics, byId);
-  }
-  return byId.get(topicId);
+  return topicsWithId(topics, topicId).at(-1);
 }
 
 /** Names the items that have only a topic id. An unknown id gets a name that no topic can have. */

@@ -16,6 +16,7 @@ import type {
 } from "./command.ts";
 import { changed, isCountFrom, noOp } from "./commandApplied.ts";
 import type { CommandApplied } from "./commandApplied.ts";
+import { withRow } from "./table.ts";
 import { replicasProblem } from "./topicCommands.ts";
 
 export function assignPartition(state: ClusterMetadata, command: AssignPartition): CommandApplied {
@@ -236,6 +237,6 @@ function changePartition(
   const { isr, leader } = partition;
   assert(isr.length > 0, `the ISR of ${key} must not be empty`);
   assert(leader === NO_NODE || isr.includes(leader), `the ISR of ${key} must include its leader`);
-  const partitions = new Map(state.partitions).set(key, partition);
+  const partitions = withRow(state.partitions, key, partition);
   return changed({ ...state, partitions }, [key]);
 }

@@ -6,14 +6,18 @@ import {
   isTopicName,
   memberIds,
   NO_TOPIC_ID,
+  partitionKey,
+  partitionKeysOf,
   replicationFactorOf,
   servedPartitionCount,
+  topicOfId,
 } from "./clusterMetadata.ts";
-import type { ClusterMetadata, PartitionMetadata, TopicMetadata } from "./clusterMetadata.ts";
+import type { ClusterMetadata, TopicMetadata } from "./clusterMetadata.ts";
 import type { AlterTopic, CreatePartitions, CreateTopic, DeleteTopic } from "./command.ts";
 import { changed, isCountFrom, noOp } from "./commandApplied.ts";
 import type { CommandApplied } from "./commandApplied.ts";
 import { areOptionsSet, withOtherOptions } from "./otherOptionChanges.ts";
+import { rowsOf, withRow } from "./table.ts";
 import { configOf, outOfRange, TOPIC_OPTIONS } from "./topicOptions.ts";
 import type { TopicConfig } from "./topicOptions.ts";
 
@@ -45,17 +49,12 @@ export function createTopic(state: ClusterMetadata, command: CreateTopic): Comma
  */
 export function deleteTopic(state: ClusterMetadata, command: DeleteTopic): CommandApplied {
   const { topic } = command;
-  const topics = new Map(state.topics);
-  topics.delete(topic);
-  const partitions = new Map(state.partitions);
-  const removed: PartitionMetadata[] = [];
-  for (const [key, partition] of state.partitions) {
-    if (partition.topic !== topic) continue;
-    partitions.delete(key);
-    removed.push(partition);
-  }
-  // Preserve the identity of `partitions` if nothing was removed from it.
-  if (removed.length === 0) return changed({ ...state, topics });
+  const topics = withRow(state.topics, topic, undefined);
+  const removed = rowsOf(state.partitions, partitionKeysOf(state.topics.get(topic)));
+  const partitions = removed.reduce(
+    (rest, { partition }) => withRow(rest, partitionKey(topic, partition), undefined),
+    state.partitions,
+  );
   return changed({ ...state, topics, partitions }, [], removed);
 }
 
@@ -121,10 +120,8 @@ function topicIdProblem(state: ClusterMetadata, topicId: string): string | null 
   if (!isTopicId(topicId)) return `"${topicId}" is not a valid topic ID`;
   // Version 1 topics have no ID, so they all share this placeholder.
   if (topicId === NO_TOPIC_ID) return null;
-  for (const other of state.topics.values()) {
-    if (other.topicId === topicId) return `topic ID ${topicId} is already used by ${other.topic}`;
-  }
-  return null;
+  const other = topicOfId(state.topics, topicId);
+  return other === undefined ? null : `topic ID ${topicId} is already used by ${other.topic}`;
 }
 
 function shapeProblem(state: ClusterMetadata, command: CreateTopic): string | null {
@@ -166,5 +163,5 @@ function assignmentProblem(
 }
 
 function changeTopic(state: ClusterMetadata, topic: TopicMetadata): CommandApplied {
-  return changed({ ...state, topics: new Map(state.topics).set(topic.topic, topic) });
+  return changed({ ...state, topics: withRow(state.topics, topic.topic, topic) });
 }

@@ -1,6 +1,7 @@
 import { assert } from "../../base/assert.ts";
 import { NO_INDEX, NO_TERM } from "../../base/ids.ts";
 import type { Index, Term } from "../../base/ids.ts";
+import { applyToTables } from "../../metadata/applyCommand.ts";
 import { EMPTY_METADATA, isSameTopic } from "../../metadata/clusterMetadata.ts";
 import type {
   ClusterMetadata,
@@ -8,17 +9,14 @@ import type {
   PartitionMetadata,
 } from "../../metadata/clusterMetadata.ts";
 import type { AllocateProducerIds } from "../../metadata/command.ts";
-import {
-  applyCommand,
-  decodeCommand,
-  decodeMetadata,
-  encodeMetadata,
-} from "../../metadata/index.ts";
+import { decodeCommand, decodeMetadata, encodeMetadata } from "../../metadata/index.ts";
 import { withMetadataVersion } from "../../metadata/metadataVersion.ts";
 import type { Entry, Snapshot } from "../../raft/message.ts";
 import type { Outbox } from "../outbox.ts";
 import type { Partitions } from "../replicas/partitions.ts";
 import type { ReadValue } from "./metadataRead.ts";
+
+const ROWS_PER_WEIGHT = 1_000;
 
 /** The cluster metadata that this broker has applied so far. */
 export class MetadataState {
@@ -49,11 +47,17 @@ export class MetadataState {
     return this.#appliedIndex;
   }
 
-  /** The term of the last applied entry. */
+  /** A snapshot costs its size, so it must be this much rarer for each entry to pay the same share. */
+  get snapshotWeight(): number {
+    const { topics, partitions } = this.#metadata;
+    return 1 + Math.floor((topics.size + partitions.size) / ROWS_PER_WEIGHT);
+  }
+
   readTopics(): ReadValue {
     return { appliedIndex: this.appliedIndex, topics: [...this.metadata.topics.keys()] };
   }
 
+  /** The term of the last applied entry. */
   get appliedTerm(): Term {
     return this.#appliedTerm;
   }
@@ -68,7 +72,7 @@ export class MetadataState {
       assert(false, `committed entry ${entry.index}: ${decoded.path}: ${decoded.message}`);
     }
     const { command } = decoded;
-    const applied = applyCommand(this.#metadata, command);
+    const applied = applyToTables(this.#metadata, command);
     const { noOpReason, changedPartitions, removedPartitions } = applied;
     this.#metadata = applied.state;
     const { index } = entry;

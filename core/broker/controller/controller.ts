@@ -1,7 +1,9 @@
 import { required } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
+import { partitionKeysOf } from "../../metadata/clusterMetadata.ts";
 import {
   assignReplicas,
+  EMPTY_METADATA,
   isAlive,
   isMember,
   memberIds,
@@ -14,9 +16,11 @@ import type {
   ClusterMetadata,
   MetadataCommand,
   NodeMetadata,
+  PartitionKey,
   PartitionMetadata,
   TopicMetadata,
 } from "../../metadata/index.ts";
+import { changedRows, rowsOf } from "../../metadata/table.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type { BrokerHeartbeatRequest } from "../../wire/index.ts";
 import { Proposer } from "../consensus/proposer.ts";
@@ -27,10 +31,13 @@ import { nextForPartition, preferredLeader } from "./elector.ts";
 import { Placement } from "./placement.ts";
 
 /**
- * The maximum number of uncommitted commands that create topics, or partitions. Applying one copies the list
- * that it adds to, so thousands at a time would block every broker for longer than an election timeout.
+ * The maximum number of uncommitted commands that create topics, or partitions. A broker applies all
+ * committed commands in one step, so thousands at a time would delay its heartbeats.
  */
 export const CREATIONS_IN_FLIGHT_MAX = 250;
+
+/** The same limit for the commands that change leaders and ISRs. */
+const ELECTIONS_IN_FLIGHT_MAX = 1_000;
 
 /** The broker components that the controller uses. */
 export type ControllerContext = Pick<
@@ -68,6 +75,12 @@ export class Controller {
   /** The metadata that `run` last examined. `#isWaiting` is true if that run had something to propose. */
   #seen: ClusterMetadata | null = null;
   #isWaiting = false;
+  /** The metadata whose changes have been added to the following two sets. */
+  #noted = EMPTY_METADATA;
+  /** The topics and the partitions that may need a command. `run` examines no others. */
+  readonly #unassigned = new Set<string>();
+  readonly #unsettled = new Set<PartitionKey>();
+  #placement: Placement | undefined;
   /** Topics whose partitions all have replicas assigned. */
   readonly #assigned = new WeakSet<TopicMetadata>();
   /** The number of partitions that the current run may still assign. */
@@ -111,10 +124,34 @@ export class Controller {
     // This precedes the registration, so that a standalone broker is idle once it is in service.
     this.#raiseMetadataVersion();
     for (const node of metadata.nodes.values()) this.#updateBroker(node);
-    const placement = new Placement(metadata);
+    this.#noteChanges(metadata);
+    this.#placement = new Placement(metadata, this.#placement);
     this.#assignmentsLeft = CREATIONS_IN_FLIGHT_MAX;
-    for (const topic of metadata.topics.values()) this.#assignReplicasOf(topic, placement);
-    for (const partition of metadata.partitions.values()) this.#electLeader(partition);
+    for (const topic of rowsOf(metadata.topics, this.#unassigned)) {
+      this.#assignReplicasOf(topic, this.#placement);
+      if (this.#assigned.has(topic)) this.#unassigned.delete(topic.topic);
+    }
+    const next: PartitionKey[] = [];
+    for (const key of this.#unsettled) if (next.push(key) === ELECTIONS_IN_FLIGHT_MAX) break;
+    for (const partition of rowsOf(metadata.partitions, next)) this.#electLeader(partition);
+  }
+
+  /** A partition's next step depends only on the partition, its topic and the nodes. */
+  #noteChanges(metadata: ClusterMetadata): void {
+    const { nodes, topics, partitions } = this.#noted;
+    this.#noted = metadata;
+    const examine = (key: PartitionKey): void => {
+      const of = metadata.partitions.get(key);
+      if (of !== undefined && nextForPartition(metadata, of) !== null) this.#unsettled.add(key);
+      else this.#unsettled.delete(key);
+    };
+    for (const [name, , topic] of changedRows(topics, metadata.topics)) {
+      if (topic === undefined) this.#unassigned.delete(name);
+      else this.#unassigned.add(name);
+      for (const key of partitionKeysOf(topic)) examine(key);
+    }
+    for (const [key] of changedRows(partitions, metadata.partitions)) examine(key);
+    if (nodes !== metadata.nodes) for (const key of metadata.partitions.keys()) examine(key);
   }
 
   tick(): void {
@@ -319,18 +356,21 @@ export class Controller {
     this.#preferredLeadersAtUs = clock.nowUs + config.preferredLeaderCheckUs;
     const metadata = this.#metadata;
     if (metadata === this.#seenBalanced) return;
-    let isBalanced = true;
+    let count = 0;
     for (const of of metadata.partitions.values()) {
       // Stored runs depend on a Raft group keeping the leader that it has elected.
       if (of.group !== 0 && config.strictConfigs !== true) continue;
       const command = preferredLeader(metadata, of);
       if (command === null || command.leader === of.transferee) continue;
-      isBalanced = false;
+      if (++count > ELECTIONS_IN_FLIGHT_MAX) {
+        this.#preferredLeadersAtUs = clock.nowUs;
+        return;
+      }
       const isProposed = this.#propose(partitionKey(of.topic, of.partition), command, of);
       if (isProposed && command.kind === "setPartitionLeader")
         this.#context.out.event(leaderProposed(of.leader, command, "preferred"));
     }
-    if (isBalanced) this.#seenBalanced = metadata;
+    if (count === 0) this.#seenBalanced = metadata;
   }
 
   /** Retries the command until it takes effect, because a proposal can be lost. */

@@ -1,7 +1,8 @@
 import { required } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { isTopicName, memberIds, partitionKey } from "../../metadata/index.ts";
-import type { ClusterMetadata, CreateTopic } from "../../metadata/index.ts";
+import type { ClusterMetadata, CreateTopic, TopicMetadata } from "../../metadata/index.ts";
+import { indexBy } from "../../metadata/table.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type { CreatableTopic } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
@@ -96,15 +97,15 @@ export function nameProblem(topic: string, { topics }: ClusterMetadata): TopicRe
   }
   if (topics.has(topic)) return alreadyExists(topic);
   if (isInternalTopic(topic) || !/[._]/.test(topic)) return null;
-  // Kafka's metric names do not distinguish the two characters.
-  const unified = topic.replaceAll(".", "_");
-  for (const other of topics.keys()) {
-    if (other.length !== topic.length || other.replaceAll(".", "_") !== unified) continue;
-    const message = `Topic ${topic} collides with topic ${other}. Names must differ in more than "." and "_".`;
-    return rejection("INVALID_TOPIC_EXCEPTION", message);
-  }
-  return null;
+  const other = topicsWithMetricName(topics, metricName(topic))[0]?.topic;
+  if (other === undefined) return null;
+  const message = `Topic ${topic} collides with topic ${other}. Names must differ in more than "." and "_".`;
+  return rejection("INVALID_TOPIC_EXCEPTION", message);
 }
+
+/** Kafka's metric names do not distinguish the two characters. */
+const metricName = (topic: string): string => topic.replaceAll(".", "_");
+const topicsWithMetricName = indexBy<TopicMetadata>(({ topic }) => metricName(topic));
 
 /** The number of partitions that a topic adds to its request; an invalid count adds none. */
 export function requestedPartitionCount(

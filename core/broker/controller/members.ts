@@ -1,7 +1,8 @@
 import { NO_BYTES } from "../../base/bytes.ts";
 import { index } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
-import { applyCommand, isReassigning } from "../../metadata/index.ts";
+import { applyToTables } from "../../metadata/applyCommand.ts";
+import { isReassigning } from "../../metadata/index.ts";
 import type { ClusterMetadata, NodeMetadata } from "../../metadata/index.ts";
 import type { ConfChangeType } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
@@ -228,7 +229,7 @@ export class Members {
     const entries = raft.entries(index(state.appliedIndex + 1), index(raft.lastIndex + 1));
     return commandsIn(entries)
       .filter(({ kind }) => kind === "removeNode" || kind === "assignPartition")
-      .reduce((before, command) => applyCommand(before, command).state, state.metadata);
+      .reduce((before, command) => applyToTables(before, command).state, state.metadata);
   }
 }
 

@@ -2,6 +2,7 @@ import { required } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { assignReplicas, isAlive, partitionKey, targetOf } from "../../metadata/index.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
+import { changedRows } from "../../metadata/table.ts";
 import { isInternalTopic } from "../replicas/internalTopic.ts";
 
 const NO_MEMBER = "Only a cluster with a member may place a topic.";
@@ -22,9 +23,14 @@ export class Placement {
   readonly #metadata: ClusterMetadata;
   /** Null until a topic is placed, because most runs of the controller place none. */
   #counted: Loads | null = null;
+  /** The loads of the committed partitions, as last counted. Each placement passes them on to the next. */
+  readonly #committed: Loads & { partitions: ClusterMetadata["partitions"] };
 
-  constructor(metadata: ClusterMetadata) {
+  constructor(metadata: ClusterMetadata, previous?: Placement) {
     this.#metadata = metadata;
+    this.#committed = previous
+      ? previous.#committed
+      : { leaders: new Map(), replicas: new Map(), partitions: new Map() };
   }
 
   /** Returns the replicas of all partitions of a topic. Added partitions continue from partition 0. */
@@ -53,7 +59,7 @@ export class Placement {
 
   /** Counts a partition whose assignment is not committed yet. */
   add(topic: string, replicas: readonly NodeId[]): void {
-    count(this.#loads, topic, replicas);
+    count(this.#loads, topic, replicas, 1);
   }
 
   /** The existing load on the nodes that these partitions would use. */
@@ -65,18 +71,27 @@ export class Placement {
 
   get #loads(): Loads {
     if (this.#counted !== null) return this.#counted;
-    this.#counted = { leaders: new Map(), replicas: new Map() };
-    for (const of of this.#metadata.partitions.values())
-      count(this.#counted, of.topic, targetOf(of));
+    const committed = this.#committed;
+    for (const [, before, after] of changedRows(committed.partitions, this.#metadata.partitions)) {
+      if (before) count(committed, before.topic, targetOf(before), -1);
+      if (after) count(committed, after.topic, targetOf(after), 1);
+    }
+    committed.partitions = this.#metadata.partitions;
+    this.#counted = { leaders: new Map(committed.leaders), replicas: new Map(committed.replicas) };
     return this.#counted;
   }
 }
 
-function count({ leaders, replicas }: Loads, topic: string, nodes: readonly NodeId[]): void {
+function count(
+  { leaders, replicas }: Loads,
+  topic: string,
+  nodes: readonly NodeId[],
+  by: 1 | -1,
+): void {
   if (isInternalTopic(topic)) return;
   const leader = required(nodes[0], "A partition must have a replica.");
-  leaders.set(leader, (leaders.get(leader) ?? 0) + 1);
-  for (const node of nodes) replicas.set(node, (replicas.get(node) ?? 0) + 1);
+  leaders.set(leader, (leaders.get(leader) ?? 0) + by);
+  for (const node of nodes) replicas.set(node, (replicas.get(node) ?? 0) + by);
 }
 
 function sum(loads: ReadonlyMap<NodeId, number>, nodes: readonly NodeId[]): number {

@@ -1,5 +1,5 @@
 import type { Broker } from "../../../broker/index.ts";
-import { isReassigning, metadataVersionOf } from "../../../metadata/index.ts";
+import { isReassigning, metadataVersionOf, diffPartitions } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
 
 /** A state change worth logging. Partitions are named like "orders-0", and brokers by id. */
@@ -65,7 +65,7 @@ export class BrokerChanges {
     if (version > metadataVersionOf(before))
       this.#listener({ event: "metadataVersionRaised", version });
     if (before.nodes !== metadata.nodes) this.#compareNodes(before, metadata);
-    if (before.partitions !== metadata.partitions) this.#comparePartitions(broker, before);
+    this.#comparePartitions(broker, before);
   }
 
   #compareRaft({ raft }: Broker): void {
@@ -87,21 +87,16 @@ export class BrokerChanges {
     }
   }
 
-  #comparePartitions({ id, metadata }: Broker, { partitions: before }: ClusterMetadata): void {
+  #comparePartitions({ id, metadata }: Broker, before: ClusterMetadata): void {
     const gained: string[] = [];
     const lost: string[] = [];
     const offline: string[] = [];
-    for (const [key, now] of metadata.partitions) {
-      const old = before.get(key);
-      if (old === now) continue;
+    for (const [key, old, now] of diffPartitions(before, metadata)) {
       const was = old?.leader ?? 0;
-      if (now.leader === id && was !== id) gained.push(key);
-      if (now.leader !== id && was === id) lost.push(key);
-      if (now.leader === 0 && was !== 0) offline.push(key);
-      if (now.leader === id && old !== undefined) this.#compareReplicas(key, old, now);
-    }
-    for (const [key, { leader }] of before) {
-      if (leader === id && !metadata.partitions.has(key)) lost.push(key);
+      if (now?.leader === id && was !== id) gained.push(key);
+      if (now?.leader !== id && was === id) lost.push(key);
+      if (now?.leader === 0 && was !== 0) offline.push(key);
+      if (now?.leader === id && old !== undefined) this.#compareReplicas(key, old, now);
     }
     if (gained.length > 0) this.#listener({ event: "leadershipGained", partitions: gained });
     if (lost.length > 0) this.#listener({ event: "leadershipLost", partitions: lost });
