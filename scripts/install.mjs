@@ -106,6 +106,15 @@ export function ensureWebKit() {
   ensureProgram(["Xvfb"], "xvfb");
 }
 
+/**
+ * Returns the path of dnsmasq. Unlike the package `dnsmasq`, this one starts no service.
+ *
+ * @returns {string}
+ */
+export function ensureDnsmasq() {
+  return ensureProgram(["dnsmasq"], "dnsmasq-base");
+}
+
 /** Returns the path of the first of `names` on the PATH, installing the package if there is none. */
 function ensureProgram(names, ...packages) {
   for (const name of packages) if (findOnPath(names) === null) installDebianPackage(name);
@@ -155,7 +164,8 @@ function findWithScreen() {
 }
 
 function findOnPath(names) {
-  for (const folder of (process.env.PATH ?? "").split(delimiter)) {
+  // Debian installs servers in /usr/sbin, which only root has on the PATH.
+  for (const folder of [...(process.env.PATH ?? "").split(delimiter), "/usr/sbin"]) {
     for (const name of names) {
       const path = join(folder, name);
       if (folder !== "" && existsSync(path)) return path;

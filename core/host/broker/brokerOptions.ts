@@ -11,6 +11,12 @@ import type { Identity } from "../storage/disk/identity.ts";
 import type { ConnectionLimits } from "./net/connectionLimits.ts";
 import type { SecurityOptions } from "./security/security.ts";
 
+/** The brokers behind an SRV name. */
+export interface Discovered extends Pick<Identity, "voters"> {
+  /** See `BrokerOptions.addresses`. */
+  readonly addresses: readonly string[];
+}
+
 export interface BrokerOptions {
   /** The broker id, starting at 1. */
   readonly id: number;
@@ -22,6 +28,8 @@ export interface BrokerOptions {
   readonly advertised?: string;
   /** The cluster's name (--cluster-id). Default: the list of addresses at its first start. */
   readonly cluster?: string;
+  /** Set if `addresses` came from DNS, so that the data directory keeps them for the next start. */
+  readonly discovered?: Discovered | undefined;
   /** Default: anyone who can reach the broker has full access. */
   readonly security?: SecurityOptions;
   /** Default: `CONNECTION_LIMITS`. */
@@ -47,11 +55,17 @@ const ADVICE: Advice = {
 };
 
 export function openDirectory(options: BrokerOptions): Promise<BrokerDirectory> {
-  const { id, addresses, cluster = addresses.join(), folder, files } = options;
+  const { id, addresses, cluster = addresses.join(), folder, files, discovered } = options;
   const listed = addresses.flatMap((address, at) => (address === "" ? [] : nodeId(at + 1)));
-  const voters = addresses.length === 1 ? [] : listed;
+  const voters = discovered?.voters ?? (addresses.length === 1 ? [] : listed);
   return BrokerDirectory.open(folder, {
-    claim: { node: nodeId(id), name: cluster, isNamed: cluster !== addresses.join(), voters },
+    claim: {
+      node: nodeId(id),
+      name: cluster,
+      isNamed: cluster !== addresses.join(),
+      voters,
+      discovered: discovered?.addresses.join(),
+    },
     advice: ADVICE,
     warn: (text) => warnOperator(options, "diskMarksNotSaved", text),
     files,

@@ -9,6 +9,7 @@ const FILES = [
   "credentials",
   "dataFolder",
   "demo",
+  "discovery",
   "fileErrors",
   "listener",
   "replaceBrokers",

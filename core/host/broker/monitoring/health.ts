@@ -25,6 +25,8 @@ export interface ProcessState {
 
 /** Decides whether a broker is healthy. Without a controller its metadata is stale, so it also tracks its peers. */
 export class BrokerHealth {
+  /** Why the broker has not opened its data directory yet; null once it does. */
+  waitingReason: string | null = null;
   readonly #process: ProcessState;
   readonly #heardAtUs = new Map<NodeId, number>();
   #broker: Broker | null = null;
@@ -50,7 +52,8 @@ export class BrokerHealth {
   /** Null while the broker is healthy. */
   problem(): Problem | null {
     const broker = this.#broker;
-    if (broker === null) return absent("The broker is reading its data directory.");
+    if (broker === null)
+      return absent(this.waitingReason ?? "The broker is reading its data directory.");
     const fault = this.#fault(broker);
     if (fault !== null) return { isFault: true, message: fault };
     if (this.#isStopping) return absent("The broker is shutting down.");

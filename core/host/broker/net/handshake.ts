@@ -47,7 +47,7 @@ export interface HandshakeResponse extends Partial<Release> {
   readonly scram?: string;
   /**
    * Sent to any authenticated broker, even a rejected one, so that a new broker learns which cluster it is
-   * joining.
+   * joining. Since 0.7.0 also sent to an admin client, the role of a broker that does not know its address yet.
    */
   readonly cluster?: ClusterDescription;
 }

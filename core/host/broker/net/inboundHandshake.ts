@@ -64,7 +64,10 @@ export class InboundHandshake {
    * passes.
    */
   #admit(handshake: Handshake): HandshakeResponse {
-    const response = handshake.role === "admin" ? { refusal: null } : this.#toBroker(handshake);
+    const response =
+      handshake.role === "admin"
+        ? { refusal: null, cluster: this.#receiver.cluster }
+        : this.#toBroker(handshake);
     this.#isAdmitted = response.refusal === null;
     return response;
   }

@@ -101,10 +101,15 @@ export class PeerLinks {
         link.release = release;
       },
       rejected: (reason) => {
-        if (isAdopted) return;
+        if (isAdopted || isUnresolved(socket.errored)) return;
         host.releases.rejected(peer, "outbound", `n${peer} rejected this broker. ${reason}`);
       },
       frame: () => {},
+    });
+    socket.on("error", (error: NodeJS.ErrnoException) => {
+      if (!isUnresolved(error)) return;
+      const reason = `Cannot resolve ${address}, the address of n${peer} (${error.code}).`;
+      host.releases.rejected(peer, "outbound", reason);
     });
     socket.setTimeout(HANDSHAKE_TIMEOUT_MS, () => socket.destroy());
     const link: Link = { socket, address, startedAtMs: nowMs, waiting: [] };
@@ -122,6 +127,9 @@ export class PeerLinks {
     return wasConnected === (last.address === listed) ? listed : announced;
   }
 }
+
+const isUnresolved = (error: NodeJS.ErrnoException | null): boolean =>
+  error?.syscall === "getaddrinfo";
 
 /** The messages that one batch of inputs causes share a system call, and wake the peer only once. */
 function writeTogether(socket: Socket, message: PeerMessage): void {

@@ -34,10 +34,18 @@ export const HOST_SETTINGS = {
   },
   cluster: {
     name: "cluster",
-    value: "HOST:PORT,...",
+    value: "HOST:PORT,...|SRV-NAME",
     meaning:
-      "addresses of all brokers, used by clients and brokers alike; the same list on every broker",
-    read: brokerAddresses,
+      "addresses of all brokers, used by clients and brokers alike, or a DNS name with an SRV record for each; the same on every broker",
+    read: (text: string) => (/^[^:,]*$/.test(text) ? srvName(text) : brokerAddresses(text)),
+  },
+  clusterSize: {
+    name: "cluster.size",
+    flags: ["cluster-size"],
+    value: "N",
+    meaning:
+      "number of SRV records that a new cluster starts with; without it, the broker only joins a running cluster",
+    read: integer(1, BROKERS_MAX),
   },
   port: {
     name: "port",
@@ -212,6 +220,15 @@ function folder(text: string): string {
   if (!text.includes(",")) return text;
   throw new WrongValue(
     "must be a single directory, because all of a broker's partitions share one log",
+  );
+}
+
+/** The underscore distinguishes the name from an address without its port. */
+function srvName(text: string): string {
+  const name = text.trim().toLowerCase().replace(/\.$/, "");
+  if (/^(?=_.{1,252}$)[\w-]{2,63}(\.[\w-]{1,63})+$/.test(name)) return name;
+  throw new WrongValue(
+    `must be an address such as 127.0.0.1:9092, or an SRV name such as _kafka._tcp.example.com, not "${text}"`,
   );
 }
 

@@ -13,12 +13,15 @@ type Network = Required<
   Pick<BrokerOptions, "id" | "addresses" | "listenAt" | "advertised" | "cluster">
 >;
 
+/** The settings, with an SRV name replaced by its addresses. */
+type Resolved = Omit<HostValues, "cluster"> & { readonly cluster?: readonly string[] };
+
 /** Derives a broker's listen addresses, its advertised address and its peers' addresses from the settings. */
-export function networkOf(values: HostValues): Network {
-  const { id = 1, cluster, voters, clusterId } = values;
-  if (cluster !== undefined && voters !== undefined) {
-    throw new CommandError("--cluster and --peers cannot be used together.", 2);
-  }
+export function networkOf(settings: HostValues, discovered: readonly string[] = []): Network {
+  const { cluster: given, ...others } = settings;
+  const cluster = typeof given === "string" ? discovered : given;
+  const values: Resolved = { ...others, ...(cluster && { cluster }) };
+  const { id = 1, voters, clusterId } = values;
   const own = ownListeners(values);
   const advertised = advertisedOf(values, own);
   const addresses = cluster ?? (voters && votersWith(values, advertised)) ?? [advertised];
@@ -29,7 +32,7 @@ export function networkOf(values: HostValues): Network {
 }
 
 /** The addresses to listen on for clients. */
-function ownListeners({ id = 1, cluster, voters, listeners, port }: HostValues): readonly string[] {
+function ownListeners({ id = 1, cluster, voters, listeners, port }: Resolved): readonly string[] {
   if (listeners !== undefined) return listeners.map(({ address }) => address);
   const own = cluster?.[id - 1];
   if (cluster !== undefined && own === undefined) {
@@ -40,7 +43,7 @@ function ownListeners({ id = 1, cluster, voters, listeners, port }: HostValues):
   return [`${HOST_DEFAULT}:${port ?? byDefault}`];
 }
 
-function advertisedOf(values: HostValues, own: readonly string[]): string {
+function advertisedOf(values: Resolved, own: readonly string[]): string {
   const { id = 1, cluster, listeners = [], advertised = [] } = values;
   const given = forClients(advertised, values);
   const listener =

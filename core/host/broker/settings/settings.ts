@@ -79,7 +79,7 @@ export function readSettings(values: OptionValues): Settings {
   const host: HostValues = Object.fromEntries(
     HOST_ROWS.flatMap(([key, setting]) => valuesOf(setting).map((value) => [key, value])),
   );
-  warnings.push(...checkListeners(host), ...checkBootstrapServers(host));
+  warnings.push(...checkListeners(host), ...checkBootstrapServers(host), ...checkDiscovery(host));
   for (const [{ hasNoEffect }, { where }] of given) {
     if (hasNoEffect === true) warnings.push(`${where} has no effect here.`);
   }
@@ -166,6 +166,25 @@ function checkBootstrapServers({
   const fix = "To form a cluster, list the brokers as ID@HOST:PORT in controller.quorum.voters.";
   if (bootstrapServers.length > 1) throw new CommandError(`${name} is not supported. ${fix}`, 2);
   return [`${name} has no effect here, so this broker runs standalone. ${fix}`];
+}
+
+/** Ids that came from DNS could differ between two responses, each of which would then start a cluster. */
+function checkDiscovery({ cluster, clusterSize, id, voters }: HostValues): readonly string[] {
+  if (cluster !== undefined && voters !== undefined) {
+    throw new CommandError("--cluster and --peers cannot be used together.", 2);
+  }
+  if (typeof cluster === "string" && id === undefined) {
+    throw new CommandError(
+      "An SRV name in --cluster requires --id. Number the brokers from 1, in the order of their host names.",
+      2,
+    );
+  }
+  if (typeof cluster === "string" || clusterSize === undefined) return [];
+  // The broker would otherwise run standalone.
+  if ((cluster ?? voters) === undefined) {
+    throw new CommandError("--cluster-size requires an SRV name in --cluster.", 2);
+  }
+  return ["--cluster-size has no effect here without an SRV name in --cluster."];
 }
 
 function read<Value>(setting: Setting<Value>, { text, where }: Given): Value {

@@ -3,12 +3,14 @@ import { CHRONIK } from "../../terminal/shellWords.ts";
 import type { Command } from "../command.ts";
 import { tuneHeapGrowth } from "../heapGrowth.ts";
 import { CONNECTION_LIMITS } from "../../broker/net/connectionLimits.ts";
+import { discover } from "../../broker/discovery/discover.ts";
 import { EventLog } from "../../broker/log/eventLog.ts";
 import { serveMetrics } from "../../broker/metrics/metricsServer.ts";
 import { Monitor } from "../../broker/monitoring/monitor.ts";
 import { runBroker } from "../../broker/runBroker.ts";
 import type { RunningBroker } from "../../broker/runBroker.ts";
 import { exposure, securityOf } from "../../broker/security/exposure.ts";
+import { Security } from "../../broker/security/security.ts";
 import { networkOf } from "../../broker/settings/network.ts";
 import { readSettings, SETTING_OPTIONS } from "../../broker/settings/settings.ts";
 
@@ -35,14 +37,14 @@ export const broker: Command = {
   examples: [
     `${CHRONIK} broker`,
     `${CHRONIK} broker --id 1 --cluster a.example:9092,b.example:9092,c.example:9092`,
+    `${CHRONIK} broker --id 1 --cluster _kafka._tcp.example.com --cluster-size 3`,
     `${CHRONIK} broker --node-id 1 --peers 2@127.0.0.1:9193,3@127.0.0.1:9194`,
     `${CHRONIK} broker --config server.properties --num.partitions 6`,
   ],
   async run(values) {
     tuneHeapGrowth();
     const { host, config, properties, warnings } = readSettings(values);
-    const network = networkOf(host);
-    const { id, addresses, listenAt, advertised } = network;
+    const { id = 1, cluster } = host;
     const { folder = `chronik-data/n${id}`, logFormat: format = "text", logLevel = "info" } = host;
     const log = new EventLog({
       node: id,
@@ -52,22 +54,55 @@ export const broker: Command = {
     });
     for (const warning of warnings) log.write("warn", "settingWithoutEffect", warning);
     const startedAtMs = performance.now();
-    log.write("info", "starting", `Opening data directory ${folder}.`, {
-      folder,
-      addresses,
-      listenAt,
-    });
     const monitor = new Monitor(log, host.metrics !== undefined);
     const { metrics } = monitor;
     const server = metrics && (await withCommandErrors(serveMetrics(host.metrics ?? "", metrics)));
     try {
       const security = securityOf(host);
+      const discovered =
+        typeof cluster === "string"
+          ? await untilStopped((signal) =>
+              discover(
+                { ...host, id, cluster },
+                {
+                  folder,
+                  security: new Security(security),
+                  signal,
+                  waiting: (reason) => {
+                    monitor.health.waitingReason = reason;
+                    log.write("warn", "discovering", `${reason} Retrying.`, {
+                      name: cluster,
+                      reason,
+                    });
+                  },
+                },
+              ),
+            )
+          : undefined;
+      if (discovered === null) return log.write("info", "stopped", "Broker stopped.");
+      monitor.health.waitingReason = null;
+      const network = networkOf(host, discovered?.addresses);
+      const { addresses, listenAt, advertised } = network;
+      if (discovered !== undefined) {
+        const brokers = addresses.flatMap(
+          (address, at) => (address && `n${at + 1} ${address}`) || [],
+        );
+        log.write("info", "discovered", `Brokers of ${cluster}: ${brokers.join(", ")}.`, {
+          addresses,
+        });
+      }
+      log.write("info", "starting", `Opening data directory ${folder}.`, {
+        folder,
+        addresses,
+        listenAt,
+      });
       const {
         connectionsMax = CONNECTION_LIMITS.connectionsMax,
         idleMs = CONNECTION_LIMITS.idleMs,
       } = host;
       const options = {
         ...network,
+        discovered,
         security,
         limits: { ...CONNECTION_LIMITS, connectionsMax, idleMs },
         folder,
@@ -101,6 +136,20 @@ export const broker: Command = {
     }
   },
 };
+
+/** Aborts `wait` on a request to stop. A container's first process would otherwise ignore the signals. */
+async function untilStopped<T>(wait: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const controller = new AbortController();
+  const abort = (): void => controller.abort();
+  const events = ["SIGTERM", "SIGBREAK", "SIGINT", "disconnect"];
+  for (const event of events) process.once(event, abort);
+  if (process.send !== undefined && !process.connected) abort();
+  try {
+    return await wait(controller.signal);
+  } finally {
+    for (const event of events) process.off(event, abort);
+  }
+}
 
 /**
  * Stops the broker on a signal and waits for it to stop. Returns the fatal error, or null after a requested

@@ -13,7 +13,7 @@ import { loggedIdentity } from "./loggedIdentity.ts";
 import { unlessFull } from "./noSpace.ts";
 
 /** The broker and cluster that the caller expects the directory to belong to. */
-export type Claim = Pick<Identity, "node" | "name" | "isNamed" | "voters">;
+export type Claim = Pick<Identity, "node" | "name" | "isNamed" | "voters" | "discovered">;
 
 /** A locked data directory and its identity. */
 export class DataDirectory {
@@ -138,7 +138,8 @@ async function resolveIdentity(
   const isUnused = names.length === 0 && stored.clusterId === "" && stored.generation === 0;
   if (isUnused) return { ...fresh, diskId: stored.diskId };
   checkOwner(path, stored, claim, advice);
-  return claim.isNamed ? { ...stored, name: claim.name, isNamed: true } : stored;
+  const { name, isNamed, discovered } = claim;
+  return { ...stored, discovered, ...(isNamed && { name, isNamed }) };
 }
 
 function checkOwner(path: string, stored: Identity, claim: Claim, advice: Advice): void {

@@ -35,6 +35,8 @@ export interface Identity extends ClusterIdentity {
   readonly isUpgraded: boolean;
   /** Stored as the file's `version`, so that an earlier release rejects the directory before it reads the log. */
   readonly metadataVersion: number;
+  /** The addresses that an SRV name led to, in id order and separated by commas. */
+  readonly discovered?: string | undefined;
 }
 
 /** 16 random bytes, in the format of Kafka's cluster and directory ids. */
@@ -67,6 +69,7 @@ export async function readIdentity(folder: string): Promise<Identity | null> {
     clusterId: fields.text("clusterId"),
     voters: fields.nodes("voters"),
     metadataVersion: version,
+    ...fields.optionalText("discovered"),
   };
   if (problem.path === null) return identity;
   const cause = parsed.ok ? `${problem.path} ${problem.message}`.trim() : "it is not JSON";

@@ -1,0 +1,63 @@
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { ADMIN_HANDSHAKE } from "../net/handshake.ts";
+import type { ClusterDescription } from "../net/handshake.ts";
+import { connectToBroker } from "../net/peerConnection.ts";
+import { hostAndPort } from "../net/peerLinks.ts";
+import type { Credentials } from "../security/security.ts";
+
+const HANDSHAKE_TIMEOUT_MS = 2_000;
+
+/** The state of one record's address. */
+export interface Probe {
+  readonly address: string;
+  /** Whether the host is this machine. */
+  readonly isLocal: boolean;
+  /** Set if a broker is running there. A broker of 0.6.0 does not describe its cluster. */
+  readonly cluster?: ClusterDescription;
+  /** Why the host did not resolve or the handshake failed, as a complete sentence. */
+  readonly problem?: string;
+}
+
+export async function probe(
+  address: string,
+  credentials: Credentials,
+  signal: AbortSignal,
+): Promise<Probe> {
+  const located = await locate(address, signal);
+  if (located.problem !== undefined || signal.aborted) return located;
+  let result = located;
+  const socket = connectToBroker(hostAndPort(address), ADMIN_HANDSHAKE, credentials, {
+    described: (cluster) => (result = { ...located, cluster }),
+    rejected: (reason) =>
+      (result = { ...located, problem: `The handshake with ${address} failed. ${reason}` }),
+    accepted: () => void socket.destroy(),
+    frame: () => {},
+  });
+  const close = (): void => void socket.destroy();
+  socket.setTimeout(HANDSHAKE_TIMEOUT_MS, close);
+  signal.addEventListener("abort", close);
+  await new Promise((resolve) => socket.once("close", resolve));
+  signal.removeEventListener("abort", close);
+  return result;
+}
+
+/** A host is this machine if a socket can be bound to it, which also covers addresses such as 127.0.0.2. */
+export async function locate(address: string, signal: AbortSignal): Promise<Probe> {
+  const { host } = hostAndPort(address);
+  const server = createServer((socket) => socket.destroy());
+  try {
+    await once(server.listen({ host, port: 0 }), "listening", { signal });
+    return { address, isLocal: true };
+  } catch (error) {
+    const { syscall, code } = error as NodeJS.ErrnoException;
+    const problem = `Cannot resolve the host ${host} (${code}).`;
+    return { address, isLocal: false, ...(syscall === "getaddrinfo" && { problem }) };
+  } finally {
+    // A lookup that was abandoned may still complete.
+    server
+      .on("error", () => {})
+      .on("listening", () => server.close())
+      .close();
+  }
+}
