@@ -34,6 +34,7 @@ export function deriveStageState(run: OpenRun, world: WorldView, isStuck: boolea
     question: asked?.question ?? null,
     note: isStuck ? suggestion(world) : (asked?.situation ?? step?.note ?? null),
     showsRecords: slide?.step.hidesRecords !== true,
+    showsNextIndex: slide === undefined || slide.step.showsNextIndex === true,
     forwardLabel: forward(run, world).label,
     canGoBack: back(run, world) !== null,
   };

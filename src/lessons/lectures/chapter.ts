@@ -24,6 +24,8 @@ export interface ChapterStep
   readonly visible?: Readonly<Record<"question" | "result", readonly string[]>>;
   /** Whether the logs show only terms, as in the paper's Figure 7. */
   readonly hidesRecords?: boolean;
+  /** Only while the leader probes does nextIndex follow Figure 2, so other steps leave it out. */
+  readonly showsNextIndex?: boolean;
 }
 
 /** The first step's script starts a run. */

@@ -51,6 +51,7 @@ export const replication: Chapter = [
   {
     script: inTurn(FIGURE_7.slice(TERM_4_AT + elect(6).length)),
     hidesRecords: true,
+    showsNextIndex: true,
     question: "Which followers accept the new leader’s entry 11?",
     situation:
       "Figure 7: n2 to n7 are (a) to (f). Entry 11 is n1’s no-op, and follows entry 10 of term 6.",
@@ -65,6 +66,7 @@ export const replication: Chapter = [
   },
   {
     hidesRecords: true,
+    showsNextIndex: true,
     question: "What does n1 do about the four rejections?",
     situation: "For each follower, nextIndex is the entry that the leader will send next.",
     act: { label: "Deliver this round", script: inTurn(DELIVER) },
@@ -73,6 +75,7 @@ export const replication: Chapter = [
   },
   {
     hidesRecords: true,
+    showsNextIndex: true,
     question: "n1 tries again. Which entries will be deleted?",
     situation: "Compare each follower’s log with the leader’s, from its nextIndex on.",
     act: { label: "Deliver this round", script: inTurn(DELIVER) },

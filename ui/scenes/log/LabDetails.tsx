@@ -5,6 +5,7 @@ import { useShallow } from "zustand/react/shallow";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
+import { isOnStage } from "../../route.ts";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { setText } from "../../shared/setText.ts";
 import { roleLine } from "../cluster/memberWords.ts";
@@ -26,10 +27,27 @@ const MARKS = {
   commit: "M-.18-1h.36v2h-.36z",
 };
 
+const showsNextIndex = (state: PageState): boolean =>
+  !isOnStage(state) || state.stage?.showsNextIndex !== false;
+
+function marksOnScreen(state: PageState): Record<string, boolean> {
+  const logs = Object.values(state.world?.logs ?? {});
+  const followers = logs.flatMap(({ progress }) =>
+    progress === null || progress.state === "itself" ? [] : progress,
+  );
+  return {
+    match: followers.some(({ match }) => match > 0),
+    next: followers.length > 0 && showsNextIndex(state),
+    commit: logs.some(({ commit }) => commit > 0),
+  };
+}
+
 export function Legend(): ReactNode {
+  const isOnScreen = useView(useShallow(marksOnScreen));
+  const marks = Object.entries(MARKS).filter(([name]) => isOnScreen[name]);
   return (
     <span className="log-legend" aria-hidden="true">
-      {Object.entries(MARKS).map(([name, d]) => (
+      {marks.map(([name, d]) => (
         <span key={name}>
           <svg viewBox="-1 -1 2 2">
             <path className="fill-ink" d={d} />
@@ -43,9 +61,11 @@ export function Legend(): ReactNode {
 
 /** The leader's matchIndex and nextIndex for a follower, below its cells. */
 export function Progress({ row: { progress }, layout }: RowParts): ReactNode {
+  const hasNext = useView(showsNextIndex);
   if (progress === null) return null;
   const { cellHeight, rowGap, gap } = layout;
   return (["match", "next"] as const).map((name) => {
+    if (name === "next" && !hasNext) return null;
     const index = progress[name];
     const { x, width } = spanOf(layout, index, index);
     // The next index may have no column yet.

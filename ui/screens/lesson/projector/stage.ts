@@ -16,6 +16,7 @@ export interface StageState {
   readonly note: string | null;
   /** Whether a log's cells show their contents as well as their terms. */
   readonly showsRecords: boolean;
+  readonly showsNextIndex: boolean;
   /** Null after the last slide. */
   readonly forwardLabel: string | null;
   readonly canGoBack: boolean;
