@@ -1,6 +1,6 @@
 import type { Page } from "@playwright/test";
 import { expect, test } from "./cluster.ts";
-import { auditText } from "./lessonAudit.ts";
+import { auditText, scrollingElements } from "./lessonAudit.ts";
 import { replayedHash } from "./runningBrokers.ts";
 
 // A commit line would cross the labels while it slides.
@@ -20,19 +20,6 @@ async function press(page: Page, key: string, times = 1): Promise<void> {
   for (let count = 0; count < times; count++) await page.keyboard.press(key);
   await shown(page);
 }
-
-const scrollingElements = (page: Page): Promise<string[]> =>
-  page.evaluate(() =>
-    [...document.querySelectorAll("*")]
-      .filter(
-        (one) =>
-          one === document.documentElement || /auto|scroll/.test(getComputedStyle(one).overflow),
-      )
-      .filter(
-        (one) => one.scrollHeight > one.clientHeight + 1 || one.scrollWidth > one.clientWidth + 1,
-      )
-      .map((one) => `scrolls: ${one.tagName}.${one.className}`),
-  );
 
 /** The words with which the stage judges a message or an entry. */
 const VERDICT =

@@ -31,6 +31,19 @@ export function auditText(page: Page, minTextPx: number): Promise<string[]> {
   return page.evaluate(findUnreadableText, minTextPx);
 }
 
+export const scrollingElements = (page: Page): Promise<string[]> =>
+  page.evaluate(() =>
+    [...document.querySelectorAll("*")]
+      .filter(
+        (one) =>
+          one === document.documentElement || /auto|scroll/.test(getComputedStyle(one).overflow),
+      )
+      .filter(
+        (one) => one.scrollHeight > one.clientHeight + 1 || one.scrollWidth > one.clientWidth + 1,
+      )
+      .map((one) => `scrolls: ${one.tagName}.${one.className}`),
+  );
+
 interface Step {
   /** The visible text, with each record chip written as "[a]". */
   readonly text: string;
@@ -153,7 +166,8 @@ function findUnreadableText(minTextPx: number): string[] {
       if (!element.checkVisibility({ opacityProperty: true, visibilityProperty: true })) continue;
       // A label that has no room is clipped, not hidden on purpose.
       const outside = element.closest("foreignObject") ?? element;
-      const isForScreenReaders = clipsOf(outside).some((clip) => clip.width <= 1);
+      // Hidden text is 1 px wide, and the stage may enlarge it.
+      const isForScreenReaders = clipsOf(outside).some((clip) => clip.width < 2);
       if (isForScreenReaders) continue;
       range.selectNodeContents(node);
       for (const { x, y, width, height } of range.getClientRects()) {
