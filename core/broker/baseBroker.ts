@@ -373,6 +373,9 @@ function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): st
     case "clientDisconnected":
       node.serving.clientDisconnected(input.connection);
       break;
+    case "responsesSent":
+      node.serving.responsesSent(input.connection);
+      break;
     case "adminRequest": {
       const { connection, correlationId, request } = input;
       node.serving.adminRequest({ kind: "admin", connection, correlationId }, request);

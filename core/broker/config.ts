@@ -11,6 +11,7 @@ import type { NodeId, Offset } from "../base/ids.ts";
 import type { RaftDecision, RaftTrace } from "../raft/trace.ts";
 import type { Decompressed } from "../wire/codecs.ts";
 import type { BatchDecoded, ScramCredentialInfo } from "../wire/index.ts";
+import type { ResponseMemory } from "./network/responseBudget.ts";
 
 /** The broker configuration. Fields that end in `Us` are in microseconds of input time. */
 export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, TransactionConfig {
@@ -255,6 +256,8 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    * all connections together). Default: no limit.
    */
   readonly queuedRequestBytesMax?: number;
+  /** Makes responses to clients shrink or wait while the host is short of memory for them. Default: no limit. */
+  readonly responseMemory?: ResponseMemory;
   /** Mute producers while the broker's unwritten data exceeds this size. Default: no limit. */
   readonly unwrittenBytesMax?: number;
   /**

@@ -82,6 +82,7 @@ export type { CleaningWork } from "./cleaning/logCleaning.ts";
 export type { TimeSkip } from "./cleaning/timeSkips.ts";
 export type { GroupTimeouts } from "./groups/groupTimeouts.ts";
 export type { BrokerHost } from "./config.ts";
+export type { ResponseMemory } from "./network/responseBudget.ts";
 export type {
   Transaction,
   TransactionCause,

@@ -21,6 +21,8 @@ export type BrokerInput =
     }
   /** The client closed the connection, or it was lost. Pending requests are dropped. */
   | { readonly kind: "clientDisconnected"; readonly connection: number }
+  /** The connection's backlog of responses has ended. Required only with `BrokerConfig.responseMemory`. */
+  | { readonly kind: "responsesSent"; readonly connection: number }
   | {
       readonly kind: "adminRequest";
       readonly connection: number;

@@ -31,6 +31,7 @@ import { RaftPartitions } from "./multiraft/raftPartitions.ts";
 import { createBackPressure } from "./network/backPressure.ts";
 import type { BackPressure } from "./network/backPressure.ts";
 import { Connections } from "./network/connections.ts";
+import { ResponseBudget } from "./network/responseBudget.ts";
 import type { DiskQueue, DiskUser, Origin } from "./outbox.ts";
 import { raiseHighWatermark } from "./replicas/highWatermark.ts";
 import { TRANSACTIONS_TOPIC } from "./replicas/internalTopic.ts";
@@ -79,6 +80,7 @@ export class Serving {
   readonly #reader: SegmentReader;
   readonly #connections: Connections;
   readonly #backPressure: BackPressure | null;
+  readonly #budget: ResponseBudget | null;
   readonly #forwarding: ControllerForwarding;
   readonly #cleaning: LogCleaning | null;
   readonly #isr: IsrKeeper;
@@ -151,14 +153,16 @@ export class Serving {
     this.#cleaning = createCleaning(context, this.#reader, this.#flusher, disk.nextId);
     const diskUsers = [this.#flusher, this.#flusher.indexes, this.#reader, this.#cleaning];
     this.diskUsers = diskUsers.filter((user) => user !== undefined && user !== null);
-    this.#connections = new Connections(out, (origin, request) => {
+    this.#budget = config.responseMemory ? new ResponseBudget(config.responseMemory) : null;
+    const route = (origin: Origin, request: ClientRequest): void => {
       if (!this.#forwarding.forward(origin, request)) this.#handle(origin, request);
-    });
+    };
+    this.#connections = new Connections(out, route, this.#budget);
     out.clients = this.#connections;
     this.#backPressure = createBackPressure(context, this.#connections);
     this.produce = new Produce(context);
     this.#isr = new IsrKeeper(context);
-    this.fetch = new Fetch(context, this.#isr, this.#reader, this.#throttle);
+    this.fetch = new Fetch(context, this.#isr, this.#reader, this.#throttle, this.#budget);
     this.listOffsets = new ListOffsets(context, this.#reader);
     this.#fetcher = new ReplicaFetcher(context);
     this.initProducerId = new InitProducerId(context);
@@ -233,9 +237,9 @@ export class Serving {
     this.#completeRequests();
   }
 
-  /** Handles the frames that were queued behind completed requests. Returns false if there were none. */
+  /** Handles the requests that have waited for memory or for earlier requests. Returns false if there were none. */
   runConnections(): boolean {
-    return this.#connections.run();
+    return this.#budget?.run() === true || this.#connections.run();
   }
 
   tick(mustNotLead: boolean): void {
@@ -304,6 +308,10 @@ export class Serving {
     this.produce.disconnected(connection);
   }
 
+  responsesSent(connection: number): void {
+    this.#connections.responsesSent(connection);
+  }
+
   adminRequest(origin: Origin, request: AdminRequest): void {
     this.#admin.handle(origin, request);
   }
@@ -325,6 +333,7 @@ export class Serving {
       if (operation !== null) out.disk(operation);
     }
     this.#backPressure?.run();
+    this.#budget?.handedOver();
   }
 
   readonly #handle = (origin: Origin, request: ClientRequest): void =>

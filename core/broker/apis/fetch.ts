@@ -11,6 +11,7 @@ import type {
   FetchPartitionResponse,
   FetchRequest,
 } from "../../wire/index.ts";
+import type { ResponseBudget } from "../network/responseBudget.ts";
 import { clientOf, connectionOf } from "../outbox.ts";
 import type { Origin } from "../outbox.ts";
 import { isReturning } from "../replicas/highWatermark.ts";
@@ -85,6 +86,8 @@ interface WaitingFetch extends PendingFetch {
   states: readonly FetchState[];
   /** The metadata from which `states` was computed. */
   metadata: ClusterMetadata;
+  /** The limit for the response's records, which the budget may lower before they are read. */
+  bytesMax: number;
 }
 
 /** The batches for one partition of a response. */
@@ -104,18 +107,26 @@ export class Fetch {
   readonly #isr: IsrKeeper;
   readonly #reader: SegmentReader;
   readonly #throttle: Throttle;
+  readonly #budget: ResponseBudget | null;
   readonly #waiting: WaitingRequests<WaitingFetch>;
   /** For each follower that sends partial fetches, the partitions of which it lacks records. */
   readonly #lacking = new Map<NodeId, Busy<LedPartition>>();
   /** The brokers as of the last call of `completePending`. */
   #nodes: ClusterMetadata["nodes"] | null = null;
 
-  constructor(context: ServingContext, isr: IsrKeeper, reader: SegmentReader, throttle: Throttle) {
+  constructor(
+    context: ServingContext,
+    isr: IsrKeeper,
+    reader: SegmentReader,
+    throttle: Throttle,
+    budget: ResponseBudget | null,
+  ) {
     this.sessions = new FetchSessions(context.clock);
     this.#context = context;
     this.#isr = isr;
     this.#reader = reader;
     this.#throttle = throttle;
+    this.#budget = budget;
     this.#waiting = new WaitingRequests(context.clock, context.partitions.changes);
   }
 
@@ -167,9 +178,15 @@ export class Fetch {
       metadata,
       session,
       unknown,
+      bytesMax: Math.min(request.maxBytes, RESPONSE_BYTES_MAX),
     };
     if (request.replicaId !== -1) this.#updateFollower(request.replicaId, pending);
+    this.#respondOrWait(pending);
+  }
+
+  #respondOrWait(pending: WaitingFetch): void {
     if (this.#tryRespond(pending)) return;
+    const { request, states } = pending;
     const keys = states.map((one, at) => {
       const { topic, partition } = itemAt(request.partitions, at);
       return "log" in one ? one.log.key : partitionKey(topic, partition);
@@ -387,6 +404,7 @@ export class Fetch {
     return lacking();
   }
 
+  /** Returns false if the fetch must keep waiting for its partitions or for the disk. */
   #tryRespond(pending: WaitingFetch): boolean {
     if (pending.tickets !== null) {
       for (const { result } of pending.tickets.values()) if (result === "waiting") return false;
@@ -396,6 +414,7 @@ export class Fetch {
     const omitted = this.#omittedPartitions(pending);
     const isDue = this.#context.clock.nowUs >= deadlineUs || omitted.length > 0;
     if (!isDue && tickets === null && !hasEnough(request, states)) return false;
+    if (tickets === null && this.#waitsForMemory(pending)) return true;
     const records = this.#readAll(pending);
     if (records === null) return false;
     if (request.replicaId !== -1) this.#payFor(request.replicaId, states, records);
@@ -412,6 +431,20 @@ export class Fetch {
     return true;
   }
 
+  /** Hands a consumer's fetch to the budget if its records have no room, and otherwise limits them to their share. */
+  #waitsForMemory(pending: WaitingFetch): boolean {
+    const { origin, request, states } = pending;
+    if (this.#budget === null || origin.kind !== "client") return false;
+    const hasRecords = states.some(
+      (state, at) =>
+        state.kind === "readable" && itemAt(request.partitions, at).fetchOffset < state.end,
+    );
+    if (!hasRecords) return false;
+    if (this.#budget.defers(origin.connection, () => this.#respondOrWait(pending))) return true;
+    pending.bytesMax = Math.min(pending.bytesMax, this.#budget.fetchBytesMax);
+    return false;
+  }
+
   #payFor(follower: NodeId, states: readonly FetchState[], records: readonly Fetched[]): void {
     for (const [at, state] of states.entries()) {
       if (state.kind !== "readable" || state.allowedBytes === undefined) continue;
@@ -422,9 +455,9 @@ export class Fetch {
 
   /** Returns the records of each partition, or null if some must be read from disk first. */
   #readAll(pending: WaitingFetch): readonly Fetched[] | null {
-    const { request, states } = pending;
+    const { origin, request, states, bytesMax } = pending;
     const mayWait = pending.tickets === null;
-    let bytesLeft = Math.min(request.maxBytes, RESPONSE_BYTES_MAX);
+    let bytesLeft = bytesMax;
     let isFirst = true;
     const all = request.partitions.map(({ fetchOffset, maxBytes: requestedBytes }, at) => {
       const state = itemAt(states, at);
@@ -445,7 +478,9 @@ export class Fetch {
       bytesLeft -= request.replicaId === -1 ? Math.max(sizeBytes, shareBytes) : sizeBytes;
       return isOnDisk ? NO_RECORDS : read;
     });
-    return mayWait && pending.tickets !== null ? null : all;
+    if (!mayWait || pending.tickets === null) return all;
+    if (origin.kind === "client") this.#budget?.reserve(origin.connection, bytesMax - bytesLeft);
+    return null;
   }
 
   #emitRejected(

@@ -11,6 +11,8 @@ import {
 } from "../../wire/index.ts";
 import type { ClientRequest, ClientResponse, RequestHeader, Response } from "../../wire/index.ts";
 import type { ClientOrigin, ClientResponses, Origin, Outbox } from "../outbox.ts";
+import { LARGE_RESPONSES } from "./responseBudget.ts";
+import type { ResponseBudget } from "./responseBudget.ts";
 
 /** A request that is being handled. */
 interface Exchange {
@@ -40,13 +42,19 @@ interface Connection {
 export class Connections implements ClientResponses {
   readonly #out: Outbox;
   readonly #dispatch: (origin: Origin, request: ClientRequest) => void;
+  readonly #budget: ResponseBudget | null;
   readonly #connections = new Map<number, Connection>();
   /** Connections that the broker has closed. More frames may arrive before the host notices. */
   readonly #closed = new Set<number>();
   /** Connections that are ready to handle their next frame. */
   #free: number[] = [];
 
-  constructor(out: Outbox, dispatch: (origin: Origin, request: ClientRequest) => void) {
+  constructor(
+    out: Outbox,
+    dispatch: (origin: Origin, request: ClientRequest) => void,
+    budget: ResponseBudget | null = null,
+  ) {
+    this.#budget = budget;
     this.#out = out;
     this.#dispatch = dispatch;
   }
@@ -78,6 +86,11 @@ export class Connections implements ClientResponses {
   disconnected(id: number): void {
     this.#connections.delete(id);
     this.#closed.delete(id);
+    this.#budget?.disconnected(id);
+  }
+
+  responsesSent(id: number): void {
+    this.#free.push(id);
   }
 
   /** Handles the next frame of each free connection. Returns false if there was none. */
@@ -117,7 +130,12 @@ export class Connections implements ClientResponses {
   ): string | null {
     // An event needs the whole frame.
     if (request.api === "fetch" && !this.#out.wantsEvents) {
-      this.#out.replyInParts(id, encodeResponseParts(header, response));
+      const parts = encodeResponseParts(header, response);
+      this.#budget?.responded(
+        id,
+        parts.reduce((sum, { length }) => sum + length, 0),
+      );
+      this.#out.replyInParts(id, parts);
       return null;
     }
     const hasNoResponse = request.api === "produce" && request.acks === 0;
@@ -126,6 +144,7 @@ export class Connections implements ClientResponses {
     // A producer with acks=0 gets no response, so closing the connection is the only way to
     // report an error (Kafka: KafkaApis).
     if (frame === null) return failureOf(response);
+    this.#budget?.responded(id, frame.length);
     this.#out.reply(id, frame);
     return null;
   }
@@ -138,6 +157,8 @@ export class Connections implements ClientResponses {
       if (frame === undefined) return;
       const [first] = exchanges;
       if (first !== undefined && (first.header.api !== "produce" || !isProduce(frame))) return;
+      // A client that pipelines its requests must read one response before it gets the next.
+      if (!isProduce(frame) && this.#budget?.isBacklogged(id) === true) return;
       waiting.shift();
       connection.waitingBytes -= frame.length;
       this.#handleFrame(id, connection, frame);
@@ -172,7 +193,8 @@ export class Connections implements ClientResponses {
     connection.exchanges.push({ origin, header, request, response: null });
     const details = { api, apiVersion, clientId, request, frame };
     this.#out.event({ kind: "requestReceived", connection: id, ...details });
-    this.#dispatch(origin, request);
+    const dispatch = (): void => this.#dispatch(origin, request);
+    if (!LARGE_RESPONSES.has(api) || this.#budget?.defers(id, dispatch) !== true) dispatch();
   }
 
   #close(id: number, reason: string): void {

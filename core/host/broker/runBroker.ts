@@ -150,6 +150,7 @@ class BrokerProcess implements RunningBroker {
         }),
       observe: () => loop.broker && observeBroker(loop.broker, loop.startedAtUs, nowUs()),
       clientLeft: (connection) => loop.submit({ kind: "clientDisconnected", connection }),
+      responsesSent: (connection) => loop.submit({ kind: "responsesSent", connection }),
       peerConnected: (from, address) => this.#links.announced(from, address),
       peerMessage: (from, message) =>
         loop.submit({ kind: "peerMessage", from: nodeId(from), message }),
@@ -163,7 +164,7 @@ class BrokerProcess implements RunningBroker {
     const { peers } = this.#membership;
     const config = brokerConfigOf(this.#options, identity, (peer) => peers.addressOf(peer));
     const loaded = await this.#storage.load(
-      { ...config, host: describeHost(path, this.#security) },
+      { ...config, host: describeHost(path, this.#security), responseMemory: this.#listener! },
       (completion) => this.#loop.submit({ kind: "diskCompletion", completion }),
     );
     this.#options.observer?.recovered?.(loaded.recovery, this.#security, this.#releases);

@@ -1,10 +1,12 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import * as nodeFiles from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { connect } from "node:net";
+import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { connect as connectTls } from "node:tls";
 import { Kafka, logLevel } from "kafkajs";
 import { expect, onTestFinished, test } from "vitest";
 import {
@@ -15,6 +17,9 @@ import {
 } from "../../../wire/index.ts";
 import type { FileSystem } from "../../storage/disk/fileDisk.ts";
 import { runBroker } from "../runBroker.ts";
+import { fetchRequest } from "../../../broker/testing/testCluster.ts";
+import { TestCertificates } from "../testing/certificates.ts";
+import { CONNECTION_LIMITS } from "./connectionLimits.ts";
 import { testPort } from "../../testing/testPorts.ts";
 
 const PORT = testPort("backPressure");
@@ -133,6 +138,67 @@ test("responds in order to requests that arrived during recovery", async () => {
   await expect.poll(() => answered).toEqual(ids);
   socket.destroy();
 });
+
+test.each(["TCP", "TLS"])(
+  "serves a consumer over %s while others pipeline fetches and read nothing",
+  async (protocol) => {
+    const folder = mkdtempSync(join(tmpdir(), "chronik-unread-"));
+    const port = PORT + (protocol === "TLS" ? 3 : 2);
+    const address = `127.0.0.1:${port}`;
+    const certificates = protocol === "TLS" ? new TestCertificates(folder) : null;
+    const tls = certificates && { ca: readFileSync(certificates.ca) };
+    const responseBytesMax = 8 * MEGABYTE;
+    const logged: string[] = [];
+    let freeBytesMin = responseBytesMax;
+    const broker = await runBroker({
+      id: 1,
+      addresses: [address],
+      folder: join(folder, "data"),
+      log: (text) => logged.push(text),
+      security:
+        certificates === null
+          ? {}
+          : { tls: { keystore: certificates.issue("broker", "IP:127.0.0.1") } },
+      limits: { ...CONNECTION_LIMITS, responseBytesMax },
+      observer: {
+        stepped: ({ config }) => {
+          freeBytesMin = Math.min(freeBytesMin, config.responseMemory!.freeBytes());
+        },
+      },
+    });
+    const sockets: Socket[] = [];
+    onTestFinished(async () => {
+      for (const socket of sockets) socket.destroy();
+      await broker.stop();
+      rmSync(folder, { recursive: true });
+    });
+    await broker.ready;
+    const producer = new Kafka({
+      brokers: [address],
+      ssl: tls ?? false,
+      logLevel: logLevel.NOTHING,
+    }).producer();
+    await producer.connect();
+    await producer.send({ topic: "orders", messages: [{ value: Buffer.alloc(MEGABYTE - 1_000) }] });
+    await producer.disconnect();
+
+    const request = fetchRequest({ maxBytes: MEGABYTE });
+    const frame = encodeRequest(request, { apiVersion: 11, correlationId: 1, clientId: "test" });
+    const sendFetches = (): Socket => {
+      const socket = tls === null ? connect(port, "127.0.0.1") : connectTls(port, "127.0.0.1", tls);
+      sockets.push(socket.on("error", () => {}));
+      socket.write(Buffer.concat(Array.from({ length: 50 }, () => frame)));
+      return socket;
+    };
+    for (let count = 0; count < 30; count++) sendFetches();
+    let readBytes = 0;
+    sendFetches().on("data", ({ length }: Buffer) => (readBytes += length));
+    await expect.poll(() => readBytes).toBeGreaterThan(50 * (MEGABYTE - 1_000));
+    expect(logged).toContainEqual(expect.stringContaining("queued.max.response.bytes"));
+    // The last response that was admitted may exceed the limit.
+    expect(freeBytesMin).toBeGreaterThan(-MEGABYTE);
+  },
+);
 
 function produceFrame(): Uint8Array {
   const records = encodeRecordBatch({

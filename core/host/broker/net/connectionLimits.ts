@@ -6,17 +6,24 @@ export interface ConnectionLimits {
   readonly firstFrameMs: number;
   /** A connection is closed after being idle for this long (connections.max.idle.ms). */
   readonly idleMs: number;
-  /** Stop reading from a client while its unread responses exceed this size. */
+  /** Stop handling a client's requests while its unsent responses exceed this size. */
   readonly unreadBytesMax: number;
   /** The maximum total size of partially received requests across all connections. */
   readonly unfinishedBytesMax: number;
+  /** The maximum total size of unsent responses across all connections (queued.max.response.bytes). */
+  readonly responseBytesMax: number;
+  /** While responses are short of memory, a connection that has taken no data for this long may be closed. */
+  readonly stalledMs: number;
 }
 
 export const CONNECTION_LIMITS: ConnectionLimits = {
   connectionsMax: 10_000,
   firstFrameMs: 30_000,
   idleMs: 600_000,
-  unreadBytesMax: 1_048_576,
+  unreadBytesMax: 65_536,
   // Enough for hundreds of concurrent requests of Kafka's default max.request.size.
   unfinishedBytesMax: 268_435_456,
+  // An eighth of this is the largest fetch response.
+  responseBytesMax: 134_217_728,
+  stalledMs: 1_000,
 };

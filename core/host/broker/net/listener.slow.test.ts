@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import type { Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
 import { message } from "../../../raft/message.ts";
 import { nodeId, term } from "../../../base/ids.ts";
@@ -47,6 +48,7 @@ async function listen(
     clientFrame: () => {},
     adminCommand: () => {},
     clientLeft: () => {},
+    responsesSent: () => {},
     peerConnected: () => {},
     peerMessage: () => {},
     log: (text) => void logged.push(text),
@@ -143,6 +145,48 @@ test("stops reading from a client that does not read its responses", async () =>
   let read = 0;
   client.on("data", (chunk: Buffer) => (read += chunk.length));
   await expect.poll(() => read).toBe(20_000_000);
+});
+
+test("closes the client that has read nothing the longest when responses exceed the memory limit", async () => {
+  const RESPONSE_BYTES = 40_000_000;
+  const [left, caughtUp]: [number[], number[]] = [[], []];
+  const host = {
+    clientFrame: (connection: number) => listener.reply(connection, new Uint8Array(RESPONSE_BYTES)),
+    clientLeft: (connection: number) => left.push(connection),
+    responsesSent: (connection: number) => caughtUp.push(connection),
+  };
+  await listen(host, { responseBytesMax: 100_000_000, stalledMs: 300 });
+  const request = async (): Promise<Socket> => {
+    const freeBytes = listener.freeBytes();
+    const client = await open(frames(1));
+    await expect.poll(() => listener.freeBytes()).toBeLessThan(freeBytes);
+    return client;
+  };
+  const [slow] = [await request(), await request()];
+  await sleep(600);
+  expect(left).toEqual([]);
+  // The first client reads a part of its response, so the second has been stalled for longer.
+  let read = 0;
+  const limit = { bytes: 8_000_000 };
+  slow.on("data", ({ length }: Buffer) => (read += length) >= limit.bytes && slow.pause());
+  await expect.poll(() => read).toBeGreaterThanOrEqual(limit.bytes);
+  await request();
+  await expect.poll(() => left).toEqual([2]);
+  expect(logged).toEqual([expect.stringMatching(/Unread responses.*queued\.max\.response\.bytes/)]);
+  limit.bytes = Infinity;
+  slow.resume();
+  await expect.poll(() => read).toBe(RESPONSE_BYTES);
+  expect([left, caughtUp]).toEqual([[2], [1]]);
+});
+
+test("sends all of a large response before it closes the connection", async () => {
+  const clientFrame = (connection: number): void => {
+    listener.reply(connection, new Uint8Array(10_000_000));
+    listener.disconnect(connection, "Enough.");
+  };
+  await listen({ clientFrame });
+  expect((await allFrom(await open(frames(1)))).length).toBe(10_000_000);
+  await expect.poll(() => listener.freeBytes()).toBe(CONNECTION_LIMITS.responseBytesMax);
 });
 
 test("closes stalled connections, oldest first, when partial requests exceed the memory limit", async () => {

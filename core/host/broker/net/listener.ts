@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import type { Server, Socket } from "node:net";
 import { createServer as createTlsServer, Server as TlsServer } from "node:tls";
 import { decodePeerMessage } from "../../../broker/index.ts";
-import type { ObservedBroker, PeerMessage } from "../../../broker/index.ts";
+import type { ObservedBroker, PeerMessage, ResponseMemory } from "../../../broker/index.ts";
 import { parseAdminCommand } from "../../../broker/admin.ts";
 import { FrameSplitter } from "../../../wire/index.ts";
 import type { AdminCommand, AdminResponse } from "../../../wire/index.ts";
@@ -18,7 +18,7 @@ import { InboundHandshake } from "./inboundHandshake.ts";
 import { peerCertificateProblem } from "../security/brokerSocket.ts";
 import type { SaslLogin } from "../security/saslLogin.ts";
 import { Security } from "../security/security.ts";
-import { PartialFrames } from "./partialFrames.ts";
+import { MemoryBudget } from "./memoryBudget.ts";
 import { rateLimitedLog } from "./rateLimitedLog.ts";
 
 /** The callbacks that handle incoming connections and frames. */
@@ -30,6 +30,8 @@ export interface ListenerHost extends HandshakeReceiver {
   observe(): ObservedBroker | null;
   /** A client or admin connection has closed. */
   clientLeft(connection: number): void;
+  /** A client is no longer backlogged. */
+  responsesSent(connection: number): void;
   /** Another broker has completed its handshake and announced its address. */
   peerConnected(from: number, address: string): void;
   peerMessage(from: number, message: PeerMessage): void;
@@ -55,12 +57,16 @@ const TLS_RESET_DELAY_MS = 100;
 const TOO_MANY = "Too many connections. Close some, or raise max.connections.";
 const PARTIAL_LIMIT =
   "Partially received requests exceeded the memory limit, and this connection had been stalled the longest.";
+const RESPONSE_LIMIT =
+  "Unread responses reached the memory limit, and this client had read nothing for the longest time. Fix the client, or raise queued.max.response.bytes.";
+/** Stalled clients may keep this share of the memory for responses, so that the others still get large ones. */
+const STALLED_SHARE_MAX = 7 / 8;
 
 const endpointsOf = ({ localAddress, localPort, remoteAddress, remotePort }: Socket): string =>
   `${localAddress} ${localPort} ${remoteAddress} ${remotePort}`;
 
 /** Accepts connections from clients and other brokers. */
-export class Listener {
+export class Listener implements ResponseMemory {
   readonly #host: ListenerHost;
   readonly #limits: ConnectionLimits;
   readonly #log: (text: string) => void;
@@ -68,10 +74,14 @@ export class Listener {
   /** The TCP sockets, by their endpoints. */
   readonly #sockets = new Map<string, Socket>();
   readonly #clients = new Map<number, ClientChannel>();
+  /** Also has the channels that are being closed. */
+  readonly #channels = new WeakMap<Socket, ClientChannel>();
   /** SASL exchanges in progress, by connection. */
   readonly #logins = new Map<number, SaslLogin>();
   readonly #security: Security;
-  readonly #unfinished: PartialFrames;
+  readonly #unfinished: MemoryBudget;
+  readonly #unsent: MemoryBudget;
+  readonly #stallChecks: NodeJS.Timeout;
   #endRenewals: () => void = () => {};
   #count = 0;
 
@@ -80,11 +90,15 @@ export class Listener {
     this.#security = security;
     this.#limits = limits;
     this.#log = rateLimitedLog((text) => host.log(text));
-    this.#unfinished = new PartialFrames(limits.unfinishedBytesMax, (socket) => {
-      this.#end(socket, PARTIAL_LIMIT);
-      // The partial request stays in memory until the socket is destroyed.
-      socket.destroy();
-    });
+    const budget = (bytesMax: number, reason: string): MemoryBudget =>
+      new MemoryBudget(bytesMax, (socket) => {
+        this.#logDisconnect(socket, reason);
+        // An orderly close would keep the memory in use.
+        socket.destroy();
+      });
+    this.#unfinished = budget(limits.unfinishedBytesMax, PARTIAL_LIMIT);
+    this.#unsent = budget(STALLED_SHARE_MAX * limits.responseBytesMax, RESPONSE_LIMIT);
+    this.#stallChecks = setInterval(() => this.#closeStalled(), limits.stalledMs / 4).unref();
   }
 
   /** Listens on all the addresses. If one fails, closes the others. */
@@ -145,6 +159,21 @@ export class Listener {
     this.#clients.get(connection)?.send(login === undefined ? frame : login.amended(frame));
   }
 
+  freeBytes(): number {
+    return this.#limits.responseBytesMax - this.#unsent.totalBytes;
+  }
+
+  isBacklogged(connection: number, newBytes: number): boolean {
+    const isBacklogged = this.#clients.get(connection)?.isBacklogged === true;
+    return isBacklogged || newBytes > this.#limits.unreadBytesMax;
+  }
+
+  #closeStalled(): void {
+    const beforeMs = performance.now() - this.#limits.stalledMs;
+    // After a pause of this process, the sockets must first report their progress.
+    setImmediate(() => this.#unsent.enforce((_, sinceMs) => sinceMs < beforeMs));
+  }
+
   adminReply(connection: number, response: AdminResponse): void {
     this.reply(connection, jsonPeerFrame(response));
   }
@@ -183,11 +212,12 @@ export class Listener {
 
   /** Makes clients reconnect, so that they find another broker. */
   disconnectClients(): void {
-    for (const { socket } of this.#clients.values()) socket.destroySoon();
+    for (const { socket } of this.#clients.values()) this.#flushAndClose(socket);
   }
 
   async close(): Promise<void> {
     this.#endRenewals();
+    clearInterval(this.#stallChecks);
     for (const socket of this.#sockets.values()) socket.destroy();
     const closed = this.#servers.map(
       (server) => new Promise((resolve) => server.close(() => resolve(null))),
@@ -211,7 +241,11 @@ export class Listener {
     const splitter = new FrameSplitter();
     let isBroker = false;
     const hold = (): void => {
-      if (!isBroker) this.#unfinished.hold(socket, splitter.heldBytes);
+      if (isBroker) return;
+      this.#unfinished.hold(socket, splitter.heldBytes);
+      // Paused connections cannot make progress, so they are closed last.
+      this.#unfinished.enforce((one) => !one.isPaused());
+      this.#unfinished.enforce(() => true);
     };
     const onBrokerAdmitted = (): void => {
       isBroker = true;
@@ -292,12 +326,18 @@ export class Listener {
     const { connectionsMax, idleMs, unreadBytesMax } = this.#limits;
     if (this.#clients.size >= connectionsMax) return { receive: () => TOO_MANY, ended: () => {} };
     const id = ++this.#count;
-    const channel = new ClientChannel(socket, unreadBytesMax, (frame) => {
-      // The broker may have closed the connection because of the previous frame.
-      if (this.#clients.has(id)) take(id, frame);
+    const channel = new ClientChannel(socket, unreadBytesMax, {
+      take: (frame) => {
+        // The broker may have closed the connection because of the previous frame.
+        if (this.#clients.has(id)) take(id, frame);
+      },
+      holds: (bytes, hasProgressed) => this.#unsent.hold(socket, bytes, hasProgressed),
+      caughtUp: () => this.#host.responsesSent(id),
     });
     this.#clients.set(id, channel);
+    this.#channels.set(socket, channel);
     socket.on("close", () => {
+      this.#unsent.release(socket);
       this.#logins.delete(id);
       this.#clients.delete(id);
       // The broker remembers the connections that it has closed until it is told this.
@@ -369,11 +409,20 @@ export class Listener {
   }
 
   #end(socket: Socket, reason: string): void {
-    this.#log(`${socket.remoteAddress}:${socket.remotePort} was disconnected. ${reason}`);
+    this.#logDisconnect(socket, reason);
     socket.removeAllListeners("data");
     // Flush pending writes, but only until a timeout.
-    socket.destroySoon();
+    this.#flushAndClose(socket);
     const timer = setTimeout(() => socket.destroy(), this.#limits.firstFrameMs);
     socket.on("close", () => clearTimeout(timer));
+  }
+
+  #flushAndClose(socket: Socket): void {
+    this.#channels.get(socket)?.flush();
+    socket.destroySoon();
+  }
+
+  #logDisconnect({ remoteAddress, remotePort }: Socket, reason: string): void {
+    this.#log(`${remoteAddress}:${remotePort} was disconnected. ${reason}`);
   }
 }

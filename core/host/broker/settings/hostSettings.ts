@@ -99,6 +99,12 @@ export const HOST_SETTINGS = {
     meaning: `maximum number of client connections (default ${CONNECTION_LIMITS.connectionsMax})`,
     read: integer(0, INT_MAX),
   },
+  responseBytesMax: {
+    name: "queued.max.response.bytes",
+    value: "N",
+    meaning: `memory for the responses that clients have not read yet (default ${CONNECTION_LIMITS.responseBytesMax})`,
+    read: integer(1_048_576),
+  },
   idleMs: {
     name: "connections.max.idle.ms",
     value: "N",

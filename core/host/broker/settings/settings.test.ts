@@ -114,6 +114,12 @@ describe("a properties file", () => {
     });
   });
 
+  test("sets the memory for responses, which must be at least 1 MiB", () => {
+    const text = "queued.max.response.bytes=4294967296";
+    expect(fromFile(text).host).toEqual({ responseBytesMax: 4_294_967_296 });
+    expect(() => fromFile("queued.max.response.bytes=0")).toThrow("1048576");
+  });
+
   test.each([
     "log.flush.interval.ms=1000",
     "inter.broker.protocol.version=3.9",

@@ -98,13 +98,14 @@ export const broker: Command = {
       });
       const {
         connectionsMax = CONNECTION_LIMITS.connectionsMax,
+        responseBytesMax = CONNECTION_LIMITS.responseBytesMax,
         idleMs = CONNECTION_LIMITS.idleMs,
       } = host;
       const options = {
         ...network,
         discovered,
         security,
-        limits: { ...CONNECTION_LIMITS, connectionsMax, idleMs },
+        limits: { ...CONNECTION_LIMITS, connectionsMax, responseBytesMax, idleMs },
         folder,
         config: {
           defaultReplicationFactor: Math.min(REPLICAS_DEFAULT, addresses.filter(Boolean).length),
