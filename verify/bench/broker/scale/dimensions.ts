@@ -1,6 +1,6 @@
 import { NO_BYTES } from "../../../../core/base/bytes.ts";
 import { encodeRecordBatch, ErrorCode } from "../../../../core/wire/index.ts";
-import { CASE_MS_MAX, check, fetchOf, produceOf, range } from "./session.ts";
+import { check, fetchOf, FOREVER_MS, produceOf, range } from "./session.ts";
 import type { Session } from "./session.ts";
 
 /** Something that a cluster can have many of. */
@@ -99,8 +99,8 @@ async function joinAndCommit(session: Session, groupId: string): Promise<void> {
   const join = {
     api: "joinGroup",
     ...ids,
-    sessionTimeoutMs: CASE_MS_MAX,
-    rebalanceTimeoutMs: CASE_MS_MAX,
+    sessionTimeoutMs: FOREVER_MS,
+    rebalanceTimeoutMs: FOREVER_MS,
     protocols: [{ name: "range", metadata: NO_BYTES }],
     reason: null,
   } as const;
@@ -180,6 +180,6 @@ async function waitForRecords(session: Session, size: number): Promise<void> {
     const led = range(leaders.length).filter((partition) => leaders[partition] === leader);
     const connection = await session.connect(leader);
     // The fetch fails when its connection is closed.
-    connection.send(fetchOf(TOPIC, topicId, led), CASE_MS_MAX).catch(() => {});
+    connection.send(fetchOf(TOPIC, topicId, led), FOREVER_MS).catch(() => {});
   });
 }

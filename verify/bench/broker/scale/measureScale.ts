@@ -11,7 +11,7 @@ import { showProgress } from "../../../showProgress.ts";
 import { recordBatch } from "../../produceFrame.ts";
 import { DIMENSIONS } from "./dimensions.ts";
 import type { Dimension } from "./dimensions.ts";
-import { CASE_MS_MAX, check, produceOf, Session } from "./session.ts";
+import { check, produceOf, Session, STEP_MS_MAX } from "./session.ts";
 import type { Cost } from "./session.ts";
 import { stallConsumers } from "./stalledConsumers.ts";
 
@@ -53,7 +53,7 @@ const CASES: Readonly<Record<string, Case>> = {
 
 const USAGE = `Usage: npm run bench -- scale [CASE...] [OPTIONS]
 Measures the CPU time of three broker processes together, on Linux, at a usual size and at ${FACTOR} times that size.
-Exits with 1 if a case misses an aim, or does not finish within ${CASE_MS_MAX / 1_000} s. The cases (default: all) are:
+Exits with 1 if a case misses an aim, or one of its steps does not finish within ${STEP_MS_MAX / 1_000} s. The cases (default: all) are:
 
 ${Object.entries(CASES)
   .map(([name, { what }]) => `  ${name.padEnd(14)} ${what}`)
@@ -104,11 +104,8 @@ async function runCase<Result>(
   const kill = (): void => brokers.kill();
   process.on("exit", kill);
   const session = new Session(brokers);
-  const timeUp = sleep(CASE_MS_MAX).then(() => {
-    throw new Error(`timed out after ${CASE_MS_MAX / 1_000} s`);
-  });
   try {
-    return await Promise.race([brokers.start().then(() => work(session)), timeUp]);
+    return await Promise.race([brokers.start().then(() => work(session)), session.timeUp]);
   } catch (error) {
     console.log(`  ${name} DID NOT FINISH (${session.progress}): ${(error as Error).message}`);
     process.exitCode = 1;
@@ -156,7 +153,7 @@ async function stepsAt(
 ): Promise<Record<keyof typeof AIMS, number>> {
   await session.createTopics([WRITTEN_TOPIC], 1);
   await dimension.prepare?.(session);
-  // Warms up the JIT compiler.
+  session.startStep("warming up the JIT compiler");
   await write(session, 2 * WRITES);
   const resume = async (): Promise<unknown> => await dimension.resume?.(session, size);
   const creation = await session.measure("creation", () => dimension.create(session, size));

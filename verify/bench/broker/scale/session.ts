@@ -9,8 +9,10 @@ import type { BrokerCluster } from "../../../processes/brokerCluster.ts";
 import { cpuMsOf } from "../../../processes/machine.ts";
 import { showProgress } from "../../../showProgress.ts";
 
-/** The limit for one case, and so for each of its requests. */
-export const CASE_MS_MAX = 180_000;
+/** The limit for one step of a case, and so for each of its requests. */
+export const STEP_MS_MAX = 120_000;
+/** Sessions and fetches outlast any case. */
+export const FOREVER_MS = 1_800_000;
 const RETRY_MS = 200;
 const CONCURRENT_CLIENTS = 50;
 /** The parts in which topics are created and polled, so that polling costs little. */
@@ -34,6 +36,9 @@ export class Session {
   down: number | null = null;
   /** The current step and its last error, for a case that does not finish. */
   progress = "start";
+  /** Rejects when a step takes too long. */
+  readonly timeUp: Promise<never>;
+  #timer: NodeJS.Timeout | undefined;
   readonly #topics: string[] = [];
   #connections: Connection[] = [];
   #isClosed = false;
@@ -41,6 +46,10 @@ export class Session {
   constructor(brokers: BrokerCluster) {
     this.brokers = brokers;
     this.client = new Cluster(brokers.addresses);
+    this.timeUp = new Promise((_, reject) => {
+      const error = new Error(`timed out after ${STEP_MS_MAX / 1_000} s`);
+      this.#timer = setTimeout(() => reject(error), STEP_MS_MAX);
+    });
   }
 
   get running(): readonly number[] {
@@ -49,13 +58,19 @@ export class Session {
 
   close(): void {
     this.#isClosed = true;
+    clearTimeout(this.#timer);
     this.client.close();
     this.closeConnections();
   }
 
-  async measure(step: string, work: () => Promise<unknown>): Promise<Cost> {
+  startStep(step: string): void {
     this.progress = step;
+    this.#timer?.refresh();
     showProgress(step);
+  }
+
+  async measure(step: string, work: () => Promise<unknown>): Promise<Cost> {
+    this.startStep(step);
     const pids = (): number[] => this.running.map((id) => this.brokers.pids[id - 1]!);
     const before = new Map(pids().map((pid) => [pid, cpuMsOf(pid)]));
     const startedMs = performance.now();
@@ -105,10 +120,10 @@ export class Session {
       const request = {
         api: "createTopics",
         topics,
-        timeoutMs: CASE_MS_MAX,
+        timeoutMs: STEP_MS_MAX,
         validateOnly: false,
       } as const;
-      const response = await this.client.send(await this.controller(), request, CASE_MS_MAX);
+      const response = await this.client.send(await this.controller(), request, STEP_MS_MAX);
       const failed = response.topics.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
       if (failed !== undefined) throw new Error(`${failed.topic}: ${errorName(failed.errorCode)}`);
       this.#topics.push(...part);
@@ -170,7 +185,7 @@ export function check({ errorCode }: { readonly errorCode: ErrorCode }): void {
 
 export function produceOf(topic: string, partition: number, records: Uint8Array): ProduceRequest {
   const partitions = [{ topic, partition, records }];
-  return { api: "produce", transactionalId: null, acks: -1, timeoutMs: CASE_MS_MAX, partitions };
+  return { api: "produce", transactionalId: null, acks: -1, timeoutMs: STEP_MS_MAX, partitions };
 }
 
 /** A fetch from the start of the partitions, with the Java consumer's size limits. */
@@ -184,7 +199,7 @@ export function fetchOf(topic: string, topicId: string, numbers: readonly number
     lastFetchedEpoch: -1 as const,
     maxBytes: 1_048_576,
   }));
-  const limits = { maxWaitMs: CASE_MS_MAX, minBytes: 1, maxBytes: 52_428_800 };
+  const limits = { maxWaitMs: FOREVER_MS, minBytes: 1, maxBytes: 52_428_800 };
   return { api: "fetch", replicaId: -1, replicaEpoch: -1, partitions, ...limits };
 }
 

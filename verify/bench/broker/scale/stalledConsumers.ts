@@ -44,9 +44,9 @@ export async function stallConsumers(session: Session, count: number): Promise<S
     }
     return (1_000 * bytes) / (performance.now() - startedMs);
   };
-  session.progress = "reading alone";
+  session.startStep("reading alone");
   const alone = await readRate();
-  session.progress = "reading beside stalled consumers";
+  session.startStep("reading beside stalled consumers");
   const frame = encodeRequest(request, { apiVersion: 11, correlationId: 1, clientId: "stalled" });
   const sockets = range(count).map(() => stall(brokers.addresses[0]!, frame));
   const guard = setInterval(() => {
