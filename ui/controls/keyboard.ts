@@ -9,7 +9,7 @@ import { keyOf, modifierOf } from "../shared/keys.ts";
 import { hasOwnRuns, showsRun } from "../route.ts";
 
 /** Returns a key's name in the format that commands use: "K", "Shift+B", "Space", "Ctrl+K", "?". */
-function pressedKey(event: Pressed): string {
+export function pressedKey(event: Pressed): string {
   const [key, modifier] = [keyOf(event), modifierOf(event)];
   const name = key === " " ? "Space" : key.length === 1 ? key.toUpperCase() : key;
   if (modifier !== null) return `${modifier}+${name}`;

@@ -27,6 +27,7 @@ import {
 } from "./raftGroupCommands.ts";
 import { possibleCommands } from "./realBrokers.ts";
 import { groupCommands, requestFaultCommands } from "./requestFaultCommands.ts";
+import { withoutStageKeys } from "./stageKeys.ts";
 import { branchCommands, eventJumpCommands, readySteps, timeCommands } from "./timeCommands.ts";
 
 /** An object on the page, and its commands. */
@@ -122,7 +123,7 @@ function ownCommands(ref: string, state: PageState): ObjectCommands | null {
       const node = state.world?.nodes[name];
       if (node === undefined) return null;
       const commands = [...readySteps(name, state.selectedNode), ...holdCommands(node, state)];
-      return { title: `Ready ${more} on ${name}`, commands };
+      return { title: `Ready ${more} on ${name}`, commands: withoutStageKeys(commands, state) };
     }
     case "stage": {
       const node = state.world?.nodes[name];

@@ -5,6 +5,7 @@ import { playDisabledReason, playIntent } from "../time/playButton.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
 import { does, firstReason, withoutKey } from "./command.ts";
 import type { Command, Submenu } from "./command.ts";
+import { withoutStageKeys } from "./stageKeys.ts";
 import { isPlaying } from "../../shared/isPlaying.ts";
 
 const BACK_US = -10_000;
@@ -12,7 +13,10 @@ const ON_US = 10_000;
 
 /** Every command that moves the playhead. */
 export function timeCommands(state: PageState): readonly Command[] {
-  return [...playCommands(state), ...stepCommands(state), ...goCommands(state)];
+  return withoutStageKeys(
+    [...playCommands(state), ...stepCommands(state), ...goCommands(state)],
+    state,
+  );
 }
 
 function playCommands(state: PageState): readonly Command[] {

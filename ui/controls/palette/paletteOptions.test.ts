@@ -7,6 +7,12 @@ const SCENARIOS = [{ name: "five-brokers", title: "Five brokers", about: "Two ma
 const names = (text: string, recent: readonly string[] = []): readonly string[] =>
   paletteOptions(text, pageWith(), recent, SCENARIOS).map(({ name }) => name);
 
+test.each(["", "n1"])("the stage lists only the first eight options for %j", (text) => {
+  const state = { ...pageWith(), route: { screen: "lab", isProjected: true } } as const;
+  expect(names(text).length).toBeGreaterThan(8);
+  expect(paletteOptions(text, state, [], SCENARIOS)).toHaveLength(8);
+});
+
 test.each([
   [null, "Power off n2"],
   [{ kind: "partition", partition: "orders-0" }, "Send a record to orders-0"],

@@ -10,9 +10,11 @@ import { searchCommands } from "../command/search.ts";
 import { eventCommands } from "../command/timeCommands.ts";
 import { applicable, menuEntries } from "../menu/menuEntries.ts";
 import type { PageState, ScenarioTitle } from "../../page.ts";
-import { showsRun } from "../../route.ts";
+import { isOnStage, showsRun } from "../../route.ts";
 
 const OPTIONS_MAX = 40;
+/** As many as fit in large type, even if each gives a reason for being disabled. */
+const STAGE_OPTIONS_MAX = 8;
 
 /**
  * The options for a query, best first: a matching phrase, then search results with disabled ones last. An
@@ -26,10 +28,14 @@ export function paletteOptions(
 ): readonly Command[] {
   if (!showsRun(state)) return optionsWithoutRun(text, state, scenarios);
   const all = [...allCommands(state), ...scenarioCommands(scenarios)];
+  const stageMax = isOnStage(state) ? STAGE_OPTIONS_MAX : undefined;
   if (text.trim() === "") {
     const recent = recentIds.flatMap((id) => all.find((command) => command.id === id) ?? []);
     const listed = [...selectionCommands(state), ...recent, ...keyCommands(state)];
-    return offered([], groupScoped([...listed, ...PHRASE_COMMANDS], state), state);
+    return offered([], groupScoped([...listed, ...PHRASE_COMMANDS], state), state).slice(
+      0,
+      stageMax,
+    );
   }
   const typed = readPhrase(text, state);
   const searched = groupScoped([...all, ...PHRASE_COMMANDS, ...eventCommands(state)], state);
@@ -38,7 +44,10 @@ export function paletteOptions(
   // Scripts rely on command names, so a full name also finds a command that this screen does not list.
   const isListed = found.some(({ name }) => name === text);
   const named = isListed ? [] : all.filter(({ name }) => name === text);
-  return offered(typed === null ? [] : [typed], [...named, ...found], state).slice(0, OPTIONS_MAX);
+  return offered(typed === null ? [] : [typed], [...named, ...found], state).slice(
+    0,
+    stageMax ?? OPTIONS_MAX,
+  );
 }
 
 /** The commands that the selected object's menu starts with. */

@@ -4,6 +4,7 @@ import { messageCommands } from "../../controls/command/messageCommands.ts";
 import { nodeCommands } from "../../controls/command/nodeCommands.ts";
 import { selectCommands } from "../../controls/command/objectCommands.ts";
 import { pageCommands } from "../../controls/command/pageCommands.ts";
+import { stageKeys } from "../../controls/command/stageKeys.ts";
 import { branchCommands, timeCommands } from "../../controls/command/timeCommands.ts";
 import type { PageState } from "../../page.ts";
 import { isOnStage } from "../../route.ts";
@@ -23,23 +24,43 @@ interface KeyRow {
 
 /** All shortcuts, derived from the commands. */
 export function helpGroups(state: PageState): readonly KeyGroup[] {
-  const node = state.selectedNode;
+  if (isOnStage(state)) return presenterGroups(state);
   const story = shortcutRows(lessonCommands(state));
-  const remote = isOnStage(state) ? REMOTE_ROWS : [];
-  const playback = shortcutRows([...timeCommands(state), ...branchCommands(state)]).filter(
-    ({ keys }) => !remote.some((row) => row.keys.includes(keys.at(-1)!)),
-  );
+  const playback = shortcutRows([...timeCommands(state), ...branchCommands(state)]);
   return [
     ...(story.length === 0 ? [] : [{ title: "Story", rows: story }]),
-    { title: "Playback", rows: [...remote, ...playback] },
-    {
-      title: `Selected node (${node})`,
-      rows: [...selectRow(selectCommands(state)), ...shortcutRows(nodeCommands(node, state))],
-    },
+    { title: "Playback", rows: playback },
+    nodeGroup(state),
     { title: "Hovered message", rows: shortcutRows(messageCommands(null, state)) },
     { title: "Page", rows: [...shortcutRows(pageCommands(state)), ...OBJECT_ROWS] },
   ];
 }
+
+/** The ids of the Lab's commands that help lists on the stage. The palette shows the others with their keys. */
+const FOR_PRESENTERS = new Set(["undo", "redo", "why", "share", "palette", "close"]);
+
+/** As many shortcuts as fit on the stage in large type. */
+function presenterGroups(state: PageState): readonly KeyGroup[] {
+  const remote = stageKeys(state).map(({ name, keys }) => ({
+    keys: keys.map(keyText),
+    meaning: name,
+    disabledReason: null,
+  }));
+  const others = [...branchCommands(state), ...pageCommands(state)];
+  return [
+    { title: "Remote", rows: remote },
+    nodeGroup(state),
+    { title: "Page", rows: shortcutRows(others.filter(({ id }) => FOR_PRESENTERS.has(id))) },
+  ];
+}
+
+const nodeGroup = (state: PageState): KeyGroup => ({
+  title: `Selected node (${state.selectedNode})`,
+  rows: [
+    ...selectRow(selectCommands(state)),
+    ...shortcutRows(nodeCommands(state.selectedNode, state)),
+  ],
+});
 
 function shortcutRows(commands: readonly Command[]): readonly KeyRow[] {
   return commands.flatMap(({ key, name, disabledReason }) =>
@@ -63,14 +84,9 @@ const KEY_TEXTS: ReadonlyMap<string, string> = new Map([
   ["ArrowUp", "↑"],
   ["ArrowDown", "↓"],
   ["Escape", "Esc"],
+  ["PageDown", "PgDn"],
+  ["PageUp", "PgUp"],
 ]);
-
-const REMOTE_ROWS: readonly KeyRow[] = Object.entries({
-  Forward: ["PgDn", "→", "Space"],
-  Back: ["PgUp", "←"],
-}).flatMap(([meaning, keys]) =>
-  keys.map((key) => ({ keys: [key], meaning, disabledReason: null })),
-);
 
 /** Gestures and navigation keys that are not commands. */
 const OBJECT_ROWS: readonly KeyRow[] = [

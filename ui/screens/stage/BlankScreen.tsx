@@ -1,8 +1,8 @@
 import { useEffect, useRef } from "react";
 import type { ReactNode } from "react";
-import { singleKeys } from "../../controls/keyboard.ts";
-import { useView } from "../../pageContext.ts";
-import { keyOf, modifierOf } from "../../shared/keys.ts";
+import { stageEffect } from "../../controls/command/stageKeys.ts";
+import { pressedKey, singleKeys } from "../../controls/keyboard.ts";
+import { usePage } from "../../pageContext.ts";
 import { isWithin } from "../lesson/projector/projectorKey.ts";
 
 const MODIFIERS = new Set(["Shift", "Control", "Alt", "Meta"]);
@@ -10,16 +10,14 @@ const MODIFIERS = new Set(["Shift", "Control", "Alt", "Meta"]);
 /** Turns the screen black on a remote's key. The next key or click ends that, and does nothing else. */
 export function BlankScreen(): ReactNode {
   const dialog = useRef<HTMLDialogElement>(null);
-  // Outside a chapter, B steps to the next Ready.
-  const takesB = useView(({ stage }) => stage?.chapter != null);
+  const { store } = usePage();
   useEffect(() => {
     const blanks = (event: KeyboardEvent): boolean =>
-      (keyOf(event) === "." || (takesB && keyOf(event).toUpperCase() === "B")) &&
-      modifierOf(event) === null &&
+      stageEffect(pressedKey(event), store.getState()) === "blank" &&
       singleKeys() &&
       !isWithin(event, "input, select, textarea") &&
       // In a menu, a letter selects an item.
-      (keyOf(event) === "." || !isWithin(event, "[role=menu]"));
+      (pressedKey(event) === "." || !isWithin(event, "[role=menu]"));
     const onKey = (event: KeyboardEvent): void => {
       const screen = dialog.current!;
       if (screen.open ? MODIFIERS.has(event.key) : !blanks(event)) return;
@@ -31,7 +29,7 @@ export function BlankScreen(): ReactNode {
     };
     addEventListener("keydown", onKey, { capture: true });
     return () => removeEventListener("keydown", onKey, { capture: true });
-  }, [takesB]);
+  }, [store]);
   return (
     <dialog
       ref={dialog}

@@ -38,7 +38,7 @@ export function StageBar(): ReactNode {
       {stage?.isOffScript ? (
         <button
           type="button"
-          className="button stage-return"
+          className="button"
           aria-keyshortcuts="Home"
           onClick={() => dispatch({ kind: "stage", move: "script" })}
         >

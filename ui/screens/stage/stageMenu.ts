@@ -14,6 +14,7 @@ const ACTIONS = [
   "chooseVoters",
   "manual",
   "palette",
+  "help",
 ];
 
 /** The commands of one of the menus in the stage's bar. */

@@ -1,29 +1,23 @@
+import { closeDialog } from "../../../controls/command/perform.ts";
+import { stageEffect } from "../../../controls/command/stageKeys.ts";
+import { pressedKey } from "../../../controls/keyboard.ts";
 import { usePage } from "../../../pageContext.ts";
-import { keyOf, modifierOf } from "../../../shared/keys.ts";
 import { useOwnKeys } from "../../learn/useOwnKeys.ts";
 import { isWithin } from "./projectorKey.ts";
-import type { StageMove } from "./stage.ts";
-
-const MOVES: Readonly<Record<string, StageMove>> = {
-  " ": "forward",
-  ArrowRight: "forward",
-  PageDown: "forward",
-  ArrowLeft: "back",
-  PageUp: "back",
-  Home: "script",
-};
 
 /** Gives the keys of a presentation remote to Forward and Back. The Lab's other shortcuts still apply. */
 export function useStageKeys(): void {
   const { dispatch, store } = usePage();
   useOwnKeys((event) => {
-    const move = MOVES[keyOf(event)];
-    if (move === undefined || event.defaultPrevented || modifierOf(event) !== null) return true;
-    if (move === "script" && store.getState().stage?.chapter == null) return true;
+    const key = pressedKey(event);
+    const move = stageEffect(key, store.getState());
+    if (move === undefined || move === "blank" || event.defaultPrevented) return true;
     if (isWithin(event, "dialog, input, select, textarea")) return true;
     // Space activates the focused control.
-    if (keyOf(event) === " " && isWithin(event, "button, summary")) return true;
+    if (key === "Space" && isWithin(event, "button, summary")) return true;
     event.preventDefault();
+    // A dialog would cover the slide.
+    closeDialog();
     // Holding a key down must not skip steps.
     if (!event.repeat) dispatch({ kind: "stage", move });
     return false;
