@@ -152,7 +152,7 @@ export const BROKER_MUTANTS: readonly Mutant[] = [
   {
     id: "fetch-before-fsync",
     area: "isr",
-    hunk: ["core/broker/replicas/replicaFetcher.ts#run", " || !followed.every(isDurable)", ""],
+    hunk: ["core/broker/replicas/replicaFetcher.ts#run", " || this.#isSyncing(leader)", ""],
     harm: "A follower with a slow disk acknowledges unsynced records, which are lost if it is elected after a power failure.",
   },
   {

@@ -9,6 +9,7 @@ import type {
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import { wallClockMs } from "../clock.ts";
 import type { DiskUser } from "../outbox.ts";
+import type { Busy } from "../replicas/partitionChanges.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import type { SegmentFlusher } from "../segments/segmentFlusher.ts";
 import type { SegmentReader } from "../segments/segmentReader.ts";
@@ -61,9 +62,10 @@ export class LogCleaning implements DiskUser {
   readonly #compactor: Compactor;
   /** For the internal topics, which would grow in memory while they waited for a large log. */
   readonly #memoryCompactor: Compactor;
+  readonly #largeInMemory: Busy<ReplicaLog>;
   readonly #arrivals: ArrivalStore;
   readonly #producers: ProducerExpiry;
-  readonly #reserve: DiskReserve | null;
+  readonly #reserve: DiskReserve | null = null;
   readonly #reserveMode: ReserveMode;
   /** In order of priority. */
   readonly #diskUsers: readonly DiskUser[];
@@ -94,7 +96,6 @@ export class LogCleaning implements DiskUser {
       new SegmentReplacer(owner, nextOperationId, segmentIndexes, (files) => flusher.remove(files));
     const [compacting, freeing, emptying] = [newReplacer(), newReplacer(), newReplacer()];
     const isFull = (): boolean => wal.isFull || flusher.isFull;
-    const storedBytes = (): number => wal.writtenBytes + segmentBytes(partitions.logs.values());
     this.#context = context;
     this.#intervalUs = intervalMs * 1_000;
     this.#nextCheckAtUs = clock.nowUs + this.#intervalUs;
@@ -103,12 +104,15 @@ export class LogCleaning implements DiskUser {
     this.#retention = new RetentionKeeper(context);
     this.#compactor = new Compactor(context, reader, compacting);
     this.#memoryCompactor = new Compactor(context, reader, freeing);
+    this.#largeInMemory = partitions.changes.watch(partitions.logs, isLargeInMemory);
     this.#arrivals = new ArrivalStore(partitions.logs, config, nextOperationId);
     this.#producers = new ProducerExpiry(context, this.#arrivals);
-    this.#reserve =
-      bytesMax === undefined
-        ? null
-        : new DiskReserve({ clock, wal, bytesMax, storedBytes, isFull, nextOperationId });
+    if (bytesMax !== undefined) {
+      const flushedBytes = partitions.changes.sum(partitions.logs, segmentBytes);
+      const storedBytes = (): number => wal.writtenBytes + flushedBytes();
+      const parts = { clock, wal, bytesMax, storedBytes, isFull, nextOperationId };
+      this.#reserve = new DiskReserve(parts);
+    }
     this.#reserveMode = new ReserveMode(context, emptying);
     const diskUsers = [emptying, freeing, compacting, this.#reserve, this.#arrivals];
     this.#diskUsers = diskUsers.filter((user) => user !== null);
@@ -119,7 +123,9 @@ export class LogCleaning implements DiskUser {
     if (state.metadata !== this.#metadata) {
       this.#metadata = state.metadata;
       for (const log of partitions.logs.values()) {
-        log.segmentBytesMax = this.#cleaningOf(log)?.segmentBytes ?? Number.POSITIVE_INFINITY;
+        const bytesMax = this.#cleaningOf(log)?.segmentBytes ?? Number.POSITIVE_INFINITY;
+        if (bytesMax !== log.segmentBytesMax) log.noteChange();
+        log.segmentBytesMax = bytesMax;
       }
     }
     this.#reserve?.tick();
@@ -184,11 +190,11 @@ export class LogCleaning implements DiskUser {
   }
 
   #checkMemory(): void {
-    const { clock, partitions } = this.#context;
+    const { clock } = this.#context;
     if (clock.nowUs < this.#nextMemoryCheckAtUs) return;
     this.#nextMemoryCheckAtUs = clock.nowUs + MEMORY_CHECK_INTERVAL_US;
-    for (const log of partitions.logs.values()) {
-      const cleaning = isLargeInMemory(log) ? this.#cleaningOf(log) : undefined;
+    for (const log of this.#largeInMemory()) {
+      const cleaning = this.#cleaningOf(log);
       if (cleaning !== undefined)
         this.#memoryCompactor.check(log, cleaning, this.#arrivals.of(log));
     }
@@ -247,12 +253,13 @@ function endOldSegment(
   const ageMsMax = isCompacted ? Math.min(rollMs, maxCompactionLagMs) : rollMs;
   if (nowMs - times.writtenAtMs(from, log.timeAt(from), nowMs) <= ageMsMax) return false;
   if (from < log.flushedEndOffset) log.isSegmentOver = true;
-  else log.flushesTo = log.highWatermark;
+  else if (log.flushesTo !== log.highWatermark) {
+    log.flushesTo = log.highWatermark;
+    log.noteChange();
+  }
   return from < log.highWatermark;
 }
 
-function segmentBytes(logs: Iterable<ReplicaLog>): number {
-  let sizeBytes = 0;
-  for (const log of logs) sizeBytes += log.bytesBetween(log.firstOffset, log.flushedEndOffset);
-  return sizeBytes;
+function segmentBytes(log: ReplicaLog): number {
+  return log.bytesBetween(log.firstOffset, log.flushedEndOffset);
 }

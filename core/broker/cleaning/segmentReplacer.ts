@@ -116,6 +116,7 @@ export class SegmentReplacer implements DiskUser {
       () => {
         this.#removeFiles(log, others);
         if (index !== undefined) log.flushed.newIndexes.set(replacement, index);
+        log.noteChange();
         done(true);
         return null;
       },

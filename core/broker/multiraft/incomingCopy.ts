@@ -74,6 +74,7 @@ export class IncomingCopy {
     // A piece may abort a transaction that is open in the log.
     if (continuesLog) incoming.producers.restore(log.producers.batches);
     log.incoming = incoming;
+    log.noteChange();
   }
 
   /** Returns the offset that the member needs next, or null until all earlier records are in segments. */

@@ -103,6 +103,7 @@ export class PartitionGroup {
       this.#releasedIndex = metadata.index;
       const { segmentsEnd, producers } = decodePartitionSnapshot(data);
       if (producers !== null) log.snapshotSegmentsEnd = segmentsEnd;
+      log.noteChange();
     }
     const { snapshotSegmentsEnd: end, logStartOffset, flushedEndOffset } = log;
     if (end <= logStartOffset && end < flushedEndOffset) this.snapshots.take();

@@ -100,6 +100,7 @@ function listedAfter(received: object): number[] {
       followed: new Map([[1, followed]]),
       followedOf: (key: string) => followed.find(({ log }) => log.key === key),
       epochsFollowed: () => 1,
+      unsynced: () => [],
     },
   } as never);
   const idle = { topic: "orders", errorCode: ErrorCode.NONE, records: [], divergingEpoch: null };

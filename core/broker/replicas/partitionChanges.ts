@@ -41,19 +41,39 @@ export class PartitionChanges {
   /** Once `isBusy` is false for an item, it is called again only after that partition has changed. */
   watch<Item extends Ranked>(
     items: ReadonlyMap<PartitionKey, Item>,
-    isBusy: (item: Item) => boolean,
+    isBusy: (item: Item, hasChanged: boolean) => boolean,
   ): Busy<Item> {
-    const candidates = new Set(items.keys());
-    this.listen((key) => (items.has(key) ? candidates.add(key) : candidates.delete(key)));
+    const candidates = new Map([...items.keys()].map((key) => [key, true]));
+    this.listen((key) => (items.has(key) ? candidates.set(key, true) : candidates.delete(key)));
     return () => {
       if (candidates.size === 0) return NONE;
       const busy: Item[] = [];
-      for (const key of candidates) {
+      for (const [key, hasChanged] of candidates) {
         const item = items.get(key);
-        if (item !== undefined && isBusy(item)) busy.push(item);
+        if (hasChanged) candidates.set(key, false);
+        if (item !== undefined && isBusy(item, hasChanged)) busy.push(item);
         else candidates.delete(key);
       }
       return busy.length > 1 ? busy.sort((a, b) => a.rank - b.rank) : busy;
+    };
+  }
+
+  /** The sum over all items, for which only those that have changed are measured again. */
+  sum<Item>(items: ReadonlyMap<PartitionKey, Item>, measure: (item: Item) => number): () => number {
+    const values = new Map<PartitionKey, number>();
+    const changed = new Set(items.keys());
+    let sum = 0;
+    this.listen((key) => changed.add(key));
+    return () => {
+      for (const key of changed) {
+        const item = items.get(key);
+        sum -= values.get(key) ?? 0;
+        if (item === undefined) values.delete(key);
+        else values.set(key, measure(item));
+        sum += values.get(key) ?? 0;
+      }
+      changed.clear();
+      return sum;
     };
   }
 }

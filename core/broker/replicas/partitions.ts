@@ -54,6 +54,8 @@ export class Partitions {
   );
   /** Set whenever a pending request may have become completable. `changes` determines which ones. */
   mayCompleteRequests = false;
+  /** See `Broker.appendedRecordCount`. */
+  appendedRecordCount = 0;
   /** True once a consumer has read from a partition that this broker follows. */
   hasFollowerReads = false;
   /** The logs of removed replicas, until `SegmentFlusher` takes them. */

@@ -14,7 +14,10 @@ const CHECKED_BYTES_MIN = 2_048;
 
 /** The broker components needed to change a replica's log. */
 interface ReplicaContext extends Pick<BrokerContext, "wal" | "out"> {
-  readonly partitions: Pick<PartitionsContext["partitions"], "mayCompleteRequests">;
+  readonly partitions: Pick<
+    PartitionsContext["partitions"],
+    "mayCompleteRequests" | "appendedRecordCount"
+  >;
   readonly config: Pick<BrokerConfig, "shareBatch">;
 }
 
@@ -63,6 +66,7 @@ export function appendAsLeader(
   const bytes = rewriteBatchOffsets(records, baseOffset, leaderEpoch);
   const stored = storedBatch({ ...header, baseOffset, lastOffset, leaderEpoch }, bytes);
   appendToReplica(context, log, stored, true);
+  context.partitions.appendedRecordCount += header.recordCount;
   return { baseOffset, lastOffset };
 }
 

@@ -81,7 +81,7 @@ export class ReplicaFetcher {
     for (const [leader, followed] of partitions.followed) {
       const fetch = this.#fetchOf(leader);
       const isNewLeader = config.followAtOnce === true && this.#hasNewEpoch(leader, fetch);
-      if ((clock.nowUs < fetch.untilUs && !isNewLeader) || !followed.every(isDurable)) continue;
+      if ((clock.nowUs < fetch.untilUs && !isNewLeader) || this.#isSyncing(leader)) continue;
       if (fetch.isInFlight && !isNewLeader) this.#timeOut(fetch);
       else this.#send(leader, followed, fetch, brokerEpoch);
     }
@@ -110,6 +110,13 @@ export class ReplicaFetcher {
         restartReplica(this.#context, followed.log, received.logStartOffset);
       } else this.#backOff(fetch);
     }
+  }
+
+  #isSyncing(leader: NodeId): boolean {
+    const { partitions } = this.#context;
+    return partitions
+      .unsynced()
+      .some(({ key }) => partitions.followedOf(key)?.metadata.leader === leader);
   }
 
   /** A pending fetch does not cover a later leader epoch, and is lost if the leader has restarted in between. */
@@ -284,10 +291,6 @@ function truncationPoint(log: ReplicaLog, leader: DivergingEpoch): Offset {
 
 function hasUpdate({ errorCode, divergingEpoch, records }: FetchPartitionResponse): boolean {
   return records.length > 0 || errorCode !== ErrorCode.NONE || divergingEpoch !== null;
-}
-
-function isDurable({ log }: FollowedPartition): boolean {
-  return log.durableEndOffset === log.logEndOffset;
 }
 
 function isSamePartition(received: FetchPartitionResponse, requested: FetchPartition): boolean {

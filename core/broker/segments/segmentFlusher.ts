@@ -12,6 +12,7 @@ import { diskFailure } from "../outbox.ts";
 import type { BrokerEvent } from "../event.ts";
 import type { DiskStep, DiskUser, Outbox } from "../outbox.ts";
 import type { PartitionFile } from "../replicas/flushedPart.ts";
+import type { Busy } from "../replicas/partitionChanges.ts";
 import type { Partitions } from "../replicas/partitions.ts";
 import { openInWal } from "../replicas/replica.ts";
 import { FIRST_OFFSET } from "../replicas/replicaLog.ts";
@@ -34,7 +35,7 @@ export interface FlusherParts {
   >;
   readonly owner: SegmentOwner;
   readonly wal: WalWriter;
-  readonly partitions: Pick<Partitions, "logs" | "dropped">;
+  readonly partitions: Pick<Partitions, "logs" | "dropped" | "changes">;
   readonly out: Outbox;
   /** Obsolete segment files found during recovery. */
   readonly leftovers: readonly string[];
@@ -78,7 +79,13 @@ export class SegmentFlusher implements DiskUser {
   #deleted: ReplicaLog[] = [];
   /** Logs that need a flush or a file truncation, as of the last tick. */
   #due: ReplicaLog[] = [];
+  /** Logs that a tick must visit. */
+  readonly #busy: Busy<ReplicaLog>;
+  /** Unflushed batches before this WAL record pin too many segments. */
+  #overdueBefore = 0;
   #operation: DiskOperation | null = null;
+  /** The due log that the operation changes, if any. */
+  #changing: ReplicaLog | null = null;
   /** Runs when the operation completes. */
   #completed: () => void = () => {};
   /** Runs if the disk is full; null if a full disk is fatal for this operation. */
@@ -92,6 +99,10 @@ export class SegmentFlusher implements DiskUser {
     this.#leftovers = [...parts.leftovers];
     this.#areLeftoversGone = parts.leftovers.length === 0;
     this.indexes = parts.config.segmentIndexes?.createWriter(parts.nextOperationId);
+    this.#busy = parts.partitions.changes.watch(
+      parts.partitions.logs,
+      (log, hasChanged) => hasChanged || log.incoming !== null || this.#isDue(log),
+    );
   }
 
   /** True if the last segment write failed because the disk was full. */
@@ -168,6 +179,7 @@ export class SegmentFlusher implements DiskUser {
   /** Flushes all of a log's committed batches, without waiting for a tick. */
   flushNow(log: ReplicaLog): void {
     log.flushesTo = log.highWatermark;
+    log.noteChange();
     if (!this.#due.includes(log)) this.#due.push(log);
   }
 
@@ -193,15 +205,21 @@ export class SegmentFlusher implements DiskUser {
     this.#mayWrite = !wal.isOnReserve || this.#isFlushAffordable();
     const isWalLarge = wal.isOnReserve || wal.closedBytes >= config.segmentBytesMax;
     const overdueBefore = isWalLarge ? wal.segmentStart : 0;
+    if (overdueBefore > this.#overdueBefore) {
+      for (const log of partitions.logs.values()) {
+        if (log.neededSequence < overdueBefore) log.noteChange();
+      }
+    }
+    this.#overdueBefore = overdueBefore;
     const due: ReplicaLog[] = [];
     const visit = (log: ReplicaLog): void => {
       log.dropFromMemory(config.partitionMemoryBytes);
       config.joinBatches?.(log);
       this.indexes?.tick(log);
-      if (this.#isDue(log, overdueBefore)) due.push(log);
+      if (this.#isDue(log)) due.push(log);
       if (log.incoming !== null) visit(log.incoming);
     };
-    for (const log of partitions.logs.values()) visit(log);
+    for (const log of this.#busy()) visit(log);
     // Logs that pin the oldest WAL segment go first; otherwise the last of many logs would starve.
     this.#due = due
       .map((log) => ({ log, sequence: Math.min(log.neededSequence, wal.segmentStart) }))
@@ -222,6 +240,8 @@ export class SegmentFlusher implements DiskUser {
   complete({ error }: DiskCompletion): string | null {
     assert(this.#operation !== null, "no disk operation is in flight");
     this.#operation = null;
+    this.#changing?.noteChange();
+    this.#changing = null;
     if (error === null) {
       this.#completed();
       return null;
@@ -276,12 +296,12 @@ export class SegmentFlusher implements DiskUser {
    * A log is due if it has files to truncate, enough bytes to flush, or a few bytes that pin many WAL
    * segments.
    */
-  #isDue(log: ReplicaLog, overdueBefore: number): boolean {
+  #isDue(log: ReplicaLog): boolean {
     if (log.flushed.isCutOpen || deletedFiles(log) > 0) return true;
     if (log.flushableBytes === 0) return false;
     if (hasEnoughToFlush(log, this.#parts.config)) return true;
     if (log.flushedEndOffset < log.flushesTo) return true;
-    return log.neededSequence < overdueBefore;
+    return log.neededSequence < this.#overdueBefore;
   }
 
   /** Leftover files are removed first, because new files may have the same names. */
@@ -320,7 +340,10 @@ export class SegmentFlusher implements DiskUser {
     this.#deleted = this.#deleted.filter((log) => log.flushed.isCutOpen);
     for (let log = this.#due[0]; log !== undefined; log = this.#due[0]) {
       const operation = this.#nextCut(log) ?? this.#nextFirst(log) ?? this.#nextFlush(log);
-      if (operation !== null) return operation;
+      if (operation !== null) {
+        this.#changing = log;
+        return operation;
+      }
       this.#due.shift();
     }
     return null;

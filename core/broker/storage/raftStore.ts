@@ -40,6 +40,8 @@ export class RaftStore implements DiskUser {
   readonly #wal: WalWriter;
   readonly #files: SnapshotStore;
   readonly #storages = new Map<number, WalStorage>();
+  /** The groups that have a hard state that is not durable yet. */
+  readonly #writing = new Set<number>();
   readonly #unmarked: readonly WalStorage[];
   readonly #neededElsewhere: () => number;
   readonly #voters: readonly NodeId[];
@@ -62,7 +64,7 @@ export class RaftStore implements DiskUser {
     const unmarked: WalStorage[] = [];
     for (const [group, found] of recovered.groups) {
       const storage = new WalStorage(group, found.storage, found.unmarked, wal);
-      this.#storages.set(group, storage);
+      this.#add(storage);
       if (found.unmarked !== null) unmarked.push(storage);
     }
     this.#unmarked = unmarked;
@@ -109,9 +111,14 @@ export class RaftStore implements DiskUser {
         null,
         this.#wal,
       );
-      this.#storages.set(group, storage);
+      this.#add(storage);
     }
     return storage;
+  }
+
+  #add(storage: WalStorage): void {
+    this.#storages.set(storage.group, storage);
+    storage.hardStateWritten = () => this.#writing.add(storage.group);
   }
 
   /**
@@ -154,7 +161,11 @@ export class RaftStore implements DiskUser {
    */
   writeCompleted(): void {
     const durable = this.#wal.durableSequence;
-    for (const storage of this.#storages.values()) storage.writeCompleted();
+    for (const group of this.#writing) {
+      const storage = this.#storages.get(group);
+      storage?.writeCompleted();
+      if (storage?.isHardStateDurable !== false) this.#writing.delete(group);
+    }
     this.#forget();
     if ((this.#markers[0] ?? Infinity) > durable) return;
     while ((this.#markers[0] ?? Infinity) <= durable) this.#markers.shift();

@@ -38,6 +38,8 @@ export class WalStorage implements Storage {
   #lastHardState: HardState | null;
   #lastMarker: SnapshotMetadata | null;
   #wantsSnapshot = false;
+  /** Called when a hard state is appended, which then needs a call of `writeCompleted`. */
+  hardStateWritten: (() => void) | null = null;
   /**
    * Converts a local snapshot for another node, or reports that it is not ready yet. If null, snapshots are
    * sent unchanged.
@@ -169,6 +171,7 @@ export class WalStorage implements Storage {
     const sequence = this.#wal.append({ kind: "hardState", group: this.group, ...hardState });
     this.#hardStates.push({ hardState, sequence });
     this.#lastHardState = hardState;
+    this.hardStateWritten?.();
   }
 
   /** Returns the sequence number of the WAL record. */
@@ -236,6 +239,11 @@ export class WalStorage implements Storage {
   }
 
   // Durability notifications
+
+  /** Whether all hard states that were appended are durable. */
+  get isHardStateDurable(): boolean {
+    return this.#hardStates.length === 0;
+  }
 
   /** Called when a WAL write completes. A hard state can become durable without an open Ready. */
   writeCompleted(): void {

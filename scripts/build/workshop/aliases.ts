@@ -22,6 +22,10 @@ export const ALIASES: readonly Alias[] = [
     "core/broker/apis/fetch.ts#Fetch",
     "get #pending(): WaitingFetch[] { return [...this.#waiting.all]; }",
   ],
+  [
+    "core/broker/replicas/replicaFetcher.ts",
+    "const isDurable = ({ log }: FollowedPartition): boolean => log.durableEndOffset === log.logEndOffset;",
+  ],
   ["core/broker/apis/produce.ts", "const DISK_TIMEOUT_MS_MIN = 2_000;"],
   [
     "core/broker/apis/produce.ts#Produce",

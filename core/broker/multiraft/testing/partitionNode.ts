@@ -10,6 +10,7 @@ import type { BrokerConfig } from "../../config.ts";
 import type { DiskUser } from "../../outbox.ts";
 import type { BrokerInput, BrokerOutput, PeerMessage } from "../../io.ts";
 import { DiskQueue, Outbox } from "../../outbox.ts";
+import { PartitionChanges } from "../../replicas/partitionChanges.ts";
 import { ReplicaLog } from "../../replicas/replicaLog.ts";
 import { Throttle } from "../../replicas/throttle.ts";
 import { SegmentFlusher } from "../../segments/segmentFlusher.ts";
@@ -37,6 +38,7 @@ export class PartitionNode implements TestNode {
   readonly #out: Outbox;
   readonly #flusher: SegmentFlusher;
   readonly #reader: SegmentReader;
+  readonly #changes = new PartitionChanges();
   readonly #dropped: ReplicaLog[] = [];
   readonly #walUser: DiskUser = {
     nextOperation: () => this.wal.nextOperation(),
@@ -55,6 +57,7 @@ export class PartitionNode implements TestNode {
     const { recovered } = recovery;
     const { generation, logs } = recovered;
     this.logs = logs;
+    for (const log of logs.values()) this.#changes.track(log);
     const out = (this.#out = new Outbox(false, cluster.nowUs));
     out.generation = generation;
     this.#queue = new DiskQueue(cluster);
@@ -74,7 +77,7 @@ export class PartitionNode implements TestNode {
     this.#flusher = new SegmentFlusher({
       config,
       wal,
-      partitions: { logs, dropped: this.#dropped },
+      partitions: { logs, dropped: this.#dropped, changes: this.#changes },
       out,
       leftovers: recovered.leftovers,
       owner: { node: config.id, generation },
@@ -153,7 +156,10 @@ export class PartitionNode implements TestNode {
     const { topicId } = topics.get(metadata.topic)!;
     if (this.logs.has(key) && this.logs.get(key)!.topicId !== topicId) this.removed(key);
     const log = this.logs.get(key) ?? new ReplicaLog(metadata.topic, metadata.partition, topicId);
-    this.logs.set(key, log);
+    if (!this.logs.has(key)) {
+      this.logs.set(key, log);
+      this.#changes.track(log);
+    }
     log.startAt(metadata.logStartOffset ?? offset(0));
     this.partitions.changed(metadata, log);
   }

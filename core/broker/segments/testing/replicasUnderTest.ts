@@ -20,6 +20,7 @@ import { ReplicaLog, storedBatch } from "../../replicas/replicaLog.ts";
 import { RecoveredReplicas } from "../../storage/recoveredReplicas.ts";
 import { storedBatches } from "../../testing/storedBatches.ts";
 import { sealBatch } from "../segmentFile.ts";
+import { PartitionChanges } from "../../replicas/partitionChanges.ts";
 import { SegmentFlusher } from "../segmentFlusher.ts";
 import { joinedSegmentIndexes } from "../segmentIndexes.ts";
 import { SegmentReader } from "../segmentReader.ts";
@@ -92,6 +93,8 @@ export class ReplicasUnderTest {
     logs: new Map<PartitionKey, ReplicaLog>(),
     dropped: [] as ReplicaLog[],
     mayCompleteRequests: false,
+    appendedRecordCount: 0,
+    changes: new PartitionChanges(),
   };
   #wal!: WalWriter;
   #flusher!: SegmentFlusher;
@@ -152,6 +155,7 @@ export class ReplicasUnderTest {
     if (log === undefined) {
       log = new ReplicaLog("orders", partition, idOf(++this.#lastId));
       this.#partitions.logs.set(key, log);
+      this.#partitions.changes.track(log);
     }
     return log;
   }
@@ -212,7 +216,9 @@ export class ReplicasUnderTest {
     const before = this.log(partition);
     const { key, topic, topicId } = before;
     const id = keepsId ? topicId : idOf(++this.#lastId);
-    this.#partitions.logs.set(key, new ReplicaLog(topic, partition, id));
+    const created = new ReplicaLog(topic, partition, id);
+    this.#partitions.logs.set(key, created);
+    this.#partitions.changes.track(created);
     this.#partitions.dropped.push(before);
     this.#flusher.takeRemovedReplicas();
     this.#note(this.log(partition), () => []);
@@ -410,7 +416,9 @@ export class ReplicasUnderTest {
     );
     if (!found.ok) throw new Error(found.sentence);
     const { logs, leftovers } = found;
-    this.#partitions = { logs, dropped: [], mayCompleteRequests: false };
+    const changes = new PartitionChanges();
+    for (const log of logs.values()) changes.track(log);
+    this.#partitions = { ...this.#partitions, logs, dropped: [], changes };
     this.#queue = new DiskQueue({ nowUs: 0 });
     const nextOperationId = this.#queue.nextId;
     const wal = new WalWriter(recovery.start, {
