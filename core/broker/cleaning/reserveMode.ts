@@ -74,11 +74,12 @@ export class ReserveMode {
 
   /** Hands leadership to an ISR member that is still fetching, which shows that it has space. */
   #handOver({ key, metadata, followers }: LedPartition, sinceUs: number): void {
-    const { clock, config } = this.#context;
+    const { clock, config, partitions } = this.#context;
     const afterUs = Math.max(sinceUs, clock.nowUs - fetchTimeoutUs(config));
     const next = metadata.isr.find((replica) => {
       const progress = followers.get(replica);
-      return progress !== undefined && progress.brokerEpoch > 0 && progress.fetchedAtUs > afterUs;
+      if (progress === undefined || progress.brokerEpoch <= 0) return false;
+      return (partitions.lastFetchAtUs.get(replica) ?? progress.fetchedAtUs) > afterUs;
     });
     if (next === undefined) return;
     const command = leadBy(metadata, next, false);

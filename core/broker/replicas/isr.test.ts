@@ -124,7 +124,7 @@ describe("a follower rejoins the ISR only when it has", () => {
       out: new Outbox(false, 0),
       metadataLog: { propose: (command: MetadataCommand) => proposed.push(command) > 0 },
       state: { metadata: { ...EMPTY_METADATA, nodes: new Map([[nodeId(2), follower]]) } },
-      partitions: { led: new Map(), changes: new PartitionChanges() },
+      partitions: { led: new Map(), lastFetchAtUs: new Map(), changes: new PartitionChanges() },
     } as unknown as PartitionsContext);
     return { fetchedAt: (at) => isr.followerFetched(led, nodeId(2), offset(at), 7), proposed };
   }

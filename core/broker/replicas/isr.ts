@@ -2,6 +2,7 @@ import { assert } from "../../base/assert.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import type { PartitionsContext } from "../context.ts";
 import { leaderProposed } from "../event.ts";
+import { waitsPerFullFetch } from "./fullFetches.ts";
 import { mayJoinIsr, raiseHighWatermark } from "./highWatermark.ts";
 import { NOT_CAUGHT_UP } from "./ledPartition.ts";
 import type { FollowerProgress, LedPartition } from "./ledPartition.ts";
@@ -36,6 +37,10 @@ export class IsrKeeper {
       Object.assign(progress, NOT_CAUGHT_UP);
     }
     progress.brokerEpoch = brokerEpoch;
+    const { config, clock, state, partitions } = this.#context;
+    if (waitsPerFullFetch(config, state.metadata, partitions.led.size) > 1) {
+      partitions.lastFetchAtUs.set(replica, clock.nowUs);
+    } else partitions.lastFetchAtUs.delete(replica);
     this.#updateProgress(led, progress, fetchOffset);
     raiseHighWatermark(this.#context, led);
     this.#expand(led, replica, progress);

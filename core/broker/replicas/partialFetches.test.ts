@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { nodeId } from "../../base/ids.ts";
+import { encodeCommand } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { FetchRequest } from "../../wire/index.ts";
 import { DEFAULT_BROKER_CONFIG } from "../index.ts";
@@ -8,10 +9,11 @@ import { ReplicaFetcher } from "./replicaFetcher.ts";
 import { ReplicaLog } from "./replicaLog.ts";
 
 /** Node 1 leads every third partition. `fetches` collects the fetches that node 2 sends to it. */
-function withPartitions() {
-  const cluster = new TestCluster(3, { partialFetches: true });
+function withPartitions(count = 60, metadataVersion = 2) {
+  const versionOf = () => ({ metadataVersion });
+  const cluster = new TestCluster(3, { partialFetches: true, versionOf });
   cluster.boot();
-  cluster.createTopic("orders", 60, 3, 2);
+  cluster.createTopic("orders", count, 3, 2);
   cluster.run(1_000_000);
   const fetches: FetchRequest[] = [];
   cluster.onOutput = (node, output) => {
@@ -84,6 +86,60 @@ test("a follower that does not know a partition yet does not fetch in a busy loo
   expect(fetches.length).toBeLessThan(3);
 });
 
+describe("a follower of hundreds of partitions of one leader", () => {
+  const listedIn = (fetches: readonly FetchRequest[]): number =>
+    fetches.reduce((sum, { partitions }) => sum + partitions.length, 0);
+
+  /** Returns when the last full fetch is older than the lag limit, and the next one is over a second away. */
+  function longIdle() {
+    const { cluster, fetches } = withPartitions(1_200);
+    cluster.runUntil(() => fetches.some(({ isPartial }) => isPartial !== true));
+    cluster.run(2_200_000);
+    fetches.length = 0;
+    return { cluster, fetches };
+  }
+
+  test("lists about 64 of them per wait while they are idle", () => {
+    const { cluster, fetches } = longIdle();
+    cluster.run(7_000_000);
+    expect(listedIn(fetches) / 14).toBeLessThan(64);
+  });
+
+  test("lists all of them in every wait while a broker may be of release 0.6.0", () => {
+    const { cluster, fetches } = withPartitions(300, 1);
+    cluster.run(2_000_000);
+    expect(new Set(fetches.map(({ partitions }) => partitions.length))).toEqual(new Set([100]));
+  });
+
+  test("stays in the ISR when an idle partition gets a record, and learns the high watermark", () => {
+    const { cluster, fetches } = longIdle();
+    // The leader ticks before the follower has the record.
+    cluster.diskUs.set(2, 150_000);
+    const { partitionEpoch } = cluster.broker(1).led.get("orders-300")!.metadata;
+    produce(cluster, 300);
+    cluster.run(600_000);
+    expect(cluster.broker(1).led.get("orders-300")!.metadata.partitionEpoch).toBe(partitionEpoch);
+    expect(cluster.broker(2).replicas.get("orders-300")!.highWatermark).toBe(1);
+    expect(listedIn(fetches)).toBeLessThan(20);
+  });
+
+  test("rejoins an ISR without waiting for a full fetch", () => {
+    const { cluster, fetches } = longIdle();
+    const { metadata } = cluster.broker(1).led.get("orders-300")!;
+    const isr = [nodeId(1), nodeId(3)];
+    const brokerEpochs = isr.map((id) => cluster.broker(1).metadata.nodes.get(id)!.brokerEpoch);
+    const { topic, partition, leaderEpoch, partitionEpoch } = metadata;
+    const change = { topic, partition, leaderEpoch, partitionEpoch, isr, brokerEpochs };
+    cluster.controller.raft!.propose(encodeCommand({ kind: "updateIsr", ...change }));
+    cluster.run(800_000);
+    expect(cluster.broker(1).led.get("orders-300")!.metadata).toMatchObject({
+      isr: [1, 2, 3],
+      partitionEpoch: partitionEpoch + 2,
+    });
+    expect(listedIn(fetches)).toBeLessThan(20);
+  });
+});
+
 /** Returns the partitions that a follower of two lists next, after this early response for partition 1. */
 function listedAfter(received: object): number[] {
   const followed = [0, 1].map((partition) => ({
@@ -95,6 +151,7 @@ function listedAfter(received: object): number[] {
     config: { ...DEFAULT_BROKER_CONFIG, partialFetches: true },
     clock: { nowUs: 0 },
     wal: {},
+    state: {},
     out: { sendRequest: (_: number, request: FetchRequest) => fetches.push(request) },
     partitions: {
       followed: new Map([[1, followed]]),

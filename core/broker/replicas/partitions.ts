@@ -56,6 +56,8 @@ export class Partitions {
   mayCompleteRequests = false;
   /** See `Broker.appendedRecordCount`. */
   appendedRecordCount = 0;
+  /** The time of each follower's last fetch of any partition. Empty unless full fetches are rare. */
+  readonly lastFetchAtUs = new Map<NodeId, number>();
   /** True once a consumer has read from a partition that this broker follows. */
   hasFollowerReads = false;
   /** The logs of removed replicas, until `SegmentFlusher` takes them. */
@@ -135,6 +137,17 @@ export class Partitions {
     let needed = Number.POSITIVE_INFINITY;
     for (const log of this.logs.values()) needed = Math.min(needed, log.neededSequence);
     return needed;
+  }
+
+  /** Called before the leader appends. An in-sync follower that has omitted the partition was caught up at its last fetch. */
+  willAppend(key: PartitionKey, recordCount: number): void {
+    this.appendedRecordCount += recordCount;
+    const led = this.#led.get(key);
+    for (const [replica, atUs] of this.lastFetchAtUs) {
+      const progress = led?.metadata.isr.includes(replica) ? led.followers.get(replica) : undefined;
+      if (progress === undefined || progress.logEndOffset !== led?.log.logEndOffset) continue;
+      progress.caughtUpAtUs = Math.max(progress.caughtUpAtUs, atUs);
+    }
   }
 
   /** Called when the WAL is durable up to this sequence number. */

@@ -14,10 +14,7 @@ const CHECKED_BYTES_MIN = 2_048;
 
 /** The broker components needed to change a replica's log. */
 interface ReplicaContext extends Pick<BrokerContext, "wal" | "out"> {
-  readonly partitions: Pick<
-    PartitionsContext["partitions"],
-    "mayCompleteRequests" | "appendedRecordCount"
-  >;
+  readonly partitions: Pick<PartitionsContext["partitions"], "mayCompleteRequests" | "willAppend">;
   readonly config: Pick<BrokerConfig, "shareBatch">;
 }
 
@@ -65,8 +62,8 @@ export function appendAsLeader(
   const lastOffset = offset(baseOffset + header.recordCount - 1);
   const bytes = rewriteBatchOffsets(records, baseOffset, leaderEpoch);
   const stored = storedBatch({ ...header, baseOffset, lastOffset, leaderEpoch }, bytes);
+  context.partitions.willAppend(log.key, header.recordCount);
   appendToReplica(context, log, stored, true);
-  context.partitions.appendedRecordCount += header.recordCount;
   return { baseOffset, lastOffset };
 }
 

@@ -1,4 +1,4 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import { copyBytes } from "../../base/bytes.ts";
 import type { LeaderEpoch, NodeId, Offset } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
@@ -7,6 +7,8 @@ import { ErrorCode, readBatchHeader, splitBatches } from "../../wire/index.ts";
 import type { FetchPartition, FetchPartitionResponse, FetchResponse } from "../../wire/index.ts";
 import type { PartitionsContext } from "../context.ts";
 import { fetchTimeoutUs } from "../timeouts.ts";
+import { waitsPerFullFetch } from "./fullFetches.ts";
+import type { Busy } from "./partitionChanges.ts";
 import type { FollowedPartition } from "./partitions.ts";
 import { appendToReplica, restartReplica, truncateReplica } from "./replica.ts";
 import { storedBatch } from "./replicaLog.ts";
@@ -37,10 +39,12 @@ interface LeaderFetch {
   lastFetchUs: number;
   /** When the fetch in flight times out, or when the back-off ends. */
   untilUs: number;
-  /** When the next full fetch, which lists all partitions, is due. */
+  /** One `fetchMaxWaitMs` after the last full fetch, which lists all partitions. */
   fullAtUs: number;
   /** The active partitions, each with the `sentCount` at which it becomes idle. */
   readonly active: Map<PartitionKey, number>;
+  /** The logs that cannot wait for the next full fetch; absent until full fetches become rare. */
+  unsettled?: Busy<ReplicaLog>;
 }
 
 /** The number of timed-out fetches to remember, because a round trip can take longer than the timeout. */
@@ -131,8 +135,10 @@ export class ReplicaFetcher {
     fetch: LeaderFetch,
     replicaEpoch: number,
   ): void {
-    const { config, clock, out } = this.#context;
-    const active = this.#activeOnly(leader, fetch);
+    const { config, clock, out, state } = this.#context;
+    const waits = waitsPerFullFetch(config, state.metadata, followed.length);
+    if (waits > 1) this.#activateUnsettled(leader, followed, fetch);
+    const active = this.#activeOnly(leader, fetch, waits);
     const named = active ?? followed;
     if (active === null) fetch.fullAtUs = clock.nowUs + config.fetchMaxWaitMs * 1_000;
     // Rotate the order, because partitions at the end may not fit in the response.
@@ -154,7 +160,8 @@ export class ReplicaFetcher {
       api: "fetch",
       replicaId: config.id,
       replicaEpoch,
-      maxWaitMs: Math.ceil((fetch.fullAtUs - clock.nowUs) / 1_000),
+      maxWaitMs:
+        waits > 1 ? config.fetchMaxWaitMs : Math.ceil((fetch.fullAtUs - clock.nowUs) / 1_000),
       minBytes: 1,
       maxBytes: FETCH_RESPONSE_BYTES_MAX,
       partitions,
@@ -167,10 +174,33 @@ export class ReplicaFetcher {
     fetch.untilUs = clock.nowUs + fetchTimeoutUs(config, fetch.lastFetchUs);
   }
 
+  /**
+   * Lists the partitions that have changed, wait for the high watermark or lack this replica in their ISR. One more
+   * is listed in turn, so that an accepted fetch always shows the leader that this follower is still there.
+   */
+  #activateUnsettled(
+    leader: NodeId,
+    followed: readonly FollowedPartition[],
+    fetch: LeaderFetch,
+  ): void {
+    const { config, partitions } = this.#context;
+    fetch.unsettled ??= partitions.changes.watch(partitions.logs, (log, hasChanged) => {
+      const of = partitions.followedOf(log.key)?.metadata;
+      if (of?.leader !== leader) return false;
+      return hasChanged || log.highWatermark < log.logEndOffset || !of.isr.includes(config.id);
+    });
+    const { active, sentCount } = fetch;
+    const inTurn = required(followed[sentCount % followed.length], "a leader has a partition");
+    for (const { key } of [inTurn.log, ...fetch.unsettled()]) {
+      active.set(key, Math.max(active.get(key) ?? 0, sentCount + 1));
+    }
+  }
+
   /** The partitions to list in a partial fetch; null if the next fetch must be a full one. */
-  #activeOnly(leader: NodeId, fetch: LeaderFetch): readonly FollowedPartition[] | null {
+  #activeOnly(leader: NodeId, fetch: LeaderFetch, waits = 1): readonly FollowedPartition[] | null {
     const { config, clock, partitions } = this.#context;
-    const { active, sent, sentCount, fullAtUs } = fetch;
+    const { active, sent, sentCount } = fetch;
+    const fullAtUs = fetch.fullAtUs + (waits - 1) * config.fetchMaxWaitMs * 1_000;
     let isEnough = config.partialFetches === true && clock.nowUs < fullAtUs && sent.length === 0;
     const named: FollowedPartition[] = [];
     for (const [key, idleAt] of active) {

@@ -93,7 +93,7 @@ export class ReplicasUnderTest {
     logs: new Map<PartitionKey, ReplicaLog>(),
     dropped: [] as ReplicaLog[],
     mayCompleteRequests: false,
-    appendedRecordCount: 0,
+    willAppend: () => {},
     changes: new PartitionChanges(),
   };
   #wal!: WalWriter;

@@ -1,6 +1,7 @@
 import { formatSeconds, nodeName } from "../../../base/format.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { Broker, ReplicaLog } from "../../../broker/index.ts";
+import { waitsPerFullFetch } from "../../../broker/replicas/fullFetches.ts";
 import { fetchTimeoutUs } from "../../../broker/timeouts.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionKey } from "../../../metadata/index.ts";
@@ -203,9 +204,12 @@ export class FollowerWatch {
   #checkPace(to: NodeId, id: number, keys: Set<PartitionKey>, nowUs: number): void {
     const { config, metadata } = this.#broker;
     const pace = this.#paces.get(to);
-    const omitted = this.#followedFrom(to).filter((key) => !keys.has(key));
+    const followed = this.#followedFrom(to);
+    const omitted = followed.filter((key) => !keys.has(key));
     const waitedUs = nowUs - (pace?.fullAtUs ?? -Infinity);
-    const mayOmit = config.partialFetches === true && waitedUs < config.fetchMaxWaitMs * 1_000;
+    const fullEveryMs =
+      config.fetchMaxWaitMs * waitsPerFullFetch(config, metadata, followed.length);
+    const mayOmit = config.partialFetches === true && waitedUs < fullEveryMs * 1_000;
     const missing = omitted.find((key) => !mayOmit || pace?.active.includes(key));
     if (missing !== undefined)
       this.#fail(

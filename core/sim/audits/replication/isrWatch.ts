@@ -1,6 +1,7 @@
 import { formatSeconds, nodeName } from "../../../base/format.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { Broker } from "../../../broker/index.ts";
+import { waitsPerFullFetch } from "../../../broker/replicas/fullFetches.ts";
 import type { LedPartition, ProposedIsr } from "../../../broker/replicas/ledPartition.ts";
 import type { PartitionMetadata } from "../../../metadata/index.ts";
 import type { FetchPartition } from "../../../wire/index.ts";
@@ -48,6 +49,9 @@ export class IsrWatch {
   #metadata: PartitionMetadata | null = null;
   #highWatermark: number;
   #durableEnd: number;
+  #logEnd: number;
+  /** True once the leader has had enough partitions for its followers to omit this one for long. */
+  #mayBeOmitted = false;
   #wasUnderMinIsr = false;
   /** The follower whose fetch the current step has accepted. */
   #fetcher: NodeId | null = null;
@@ -67,6 +71,7 @@ export class IsrWatch {
     this.#canPropose = canPropose;
     this.#highWatermark = led.log.highWatermark;
     this.#durableEnd = led.log.durableEndOffset;
+    this.#logEnd = led.log.logEndOffset;
   }
 
   /** Called after the step that handled the fetch, and before `stepped`. */
@@ -84,7 +89,8 @@ export class IsrWatch {
     if (brokerEpoch !== follower.brokerEpoch && !this.#maximalIsr.has(replica))
       Object.assign(follower, UNKNOWN_LAG);
     if (fetchOffset >= leaderEnd) follower.caughtUpAtUs = nowUs;
-    else if (fetchOffset >= follower.leaderEnd) follower.caughtUpAtUs = follower.fetchedAtUs;
+    else if (fetchOffset >= follower.leaderEnd)
+      follower.caughtUpAtUs = Math.max(follower.caughtUpAtUs, follower.fetchedAtUs);
     follower.highestOffset = Math.max(follower.highestOffset, fetchOffset);
     Object.assign(follower, { offset: fetchOffset, brokerEpoch, fetchedAtUs: nowUs, leaderEnd });
     this.#fetcher = replica;
@@ -103,6 +109,7 @@ export class IsrWatch {
       durableEndOffset > this.#durableEnd ||
       this.#wasUnderMinIsr;
     if (metadata !== this.#metadata) this.#adopt(metadata, nowUs);
+    this.#creditOmitted(nowUs);
     if (highWatermark > this.#highWatermark) this.#checkRise();
     if (mayRise && highWatermark < durableEndOffset && !isUnderMinIsr) this.#checkStall(nowUs);
     const proposal = proposals.at(-1);
@@ -119,6 +126,20 @@ export class IsrWatch {
     this.#highWatermark = highWatermark;
     this.#durableEnd = durableEndOffset;
     this.#wasUnderMinIsr = isUnderMinIsr;
+  }
+
+  /** A follower that had the whole log was caught up until the next append, even if it did not list the partition. */
+  #creditOmitted(nowUs: number): void {
+    const { config, metadata, led } = this.#broker;
+    const before = this.#logEnd;
+    this.#logEnd = this.led.log.logEndOffset;
+    this.#mayBeOmitted ||= waitsPerFullFetch(config, metadata, led.size) > 1;
+    if (!this.#mayBeOmitted || this.#logEnd === before) return;
+    for (const [id, follower] of this.#followers) {
+      const ownUs = Math.min(this.led.followers.get(id)?.caughtUpAtUs ?? -Infinity, nowUs);
+      if (follower.offset === before)
+        follower.caughtUpAtUs = Math.max(follower.caughtUpAtUs, ownUs);
+    }
   }
 
   /** A new partition epoch invalidates all proposals. */
