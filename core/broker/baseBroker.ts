@@ -310,6 +310,11 @@ export class BaseBroker {
     return this.#node?.partitions.led ?? NONE_LED;
   }
 
+  /** The number of records that this broker has appended to the `led` partitions since it started. */
+  get appendedRecordCount(): number {
+    return this.#node?.partitions.appendedRecordCount ?? 0;
+  }
+
   /** The produce requests that are waiting for their acks. */
   get pendingProduces(): readonly PendingProduce[] {
     return this.#node?.serving.produce.pending ?? [];

@@ -1,5 +1,4 @@
 import type { Broker, BrokerInput, BrokerOutput } from "../../../broker/index.ts";
-import type { PartitionKey } from "../../../metadata/index.ts";
 import type { BrokerChange } from "../monitoring/brokerChanges.ts";
 import type { BrokerHealth } from "../monitoring/health.ts";
 import { brokerState } from "./brokerState.ts";
@@ -19,9 +18,6 @@ export class BrokerMetrics implements MetricsSource {
   readonly #process = new ProcessMetrics();
   readonly #syncs = new Histogram(SYNC_BOUNDS);
   readonly #changeCounts = { isrShrunk: 0, isrExpanded: 0, electionStarted: 0 };
-  /** The last observed log end offset of each partition that this broker leads. */
-  #ends = new Map<PartitionKey, number>();
-  #recordCount = 0;
   #broker: Broker | null = null;
 
   constructor(health: BrokerHealth) {
@@ -36,7 +32,6 @@ export class BrokerMetrics implements MetricsSource {
   ): void {
     this.#broker = broker;
     this.#requests.stepped(input, outputs, atUs);
-    if (input?.kind === "tick") this.#countRecords(broker);
   }
 
   synced(durationUs: number): void {
@@ -76,7 +71,7 @@ export class BrokerMetrics implements MetricsSource {
       counter(
         "chronik_records_total",
         "Records appended to partitions that this broker leads.",
-        this.#recordCount,
+        this.#broker?.appendedRecordCount ?? 0,
       ),
       counter(
         "chronik_isr_shrinks_total",
@@ -96,15 +91,5 @@ export class BrokerMetrics implements MetricsSource {
       syncs,
       ...this.#process.metrics(),
     ]);
-  }
-
-  #countRecords({ led }: Broker): void {
-    const ends = new Map<PartitionKey, number>();
-    for (const [key, { log }] of led) {
-      const end = log.logEndOffset;
-      this.#recordCount += Math.max(0, end - (this.#ends.get(key) ?? end));
-      ends.set(key, end);
-    }
-    this.#ends = ends;
   }
 }
