@@ -117,8 +117,8 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    */
   readonly syncTogether?: boolean;
   /**
-   * A follower lists all its partitions once per `fetchMaxWaitMs`, and only the active ones in between, which
-   * makes idle partitions cheap. Default: every fetch lists all partitions.
+   * A follower lists all its partitions once per `fetchMaxWaitMs`, or less often if there are many, and only the
+   * active ones in between. Use the same value on all brokers. Default: every fetch lists all partitions.
    */
   readonly partialFetches?: boolean;
   /**
