@@ -2,6 +2,9 @@ import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Clock } from "../clock.ts";
 import type { MetadataLog } from "./metadataLog.ts";
 
+/** A component proposes no more commands in one step, so that a large change cannot delay the heartbeats. */
+export const PROPOSALS_PER_STEP_MAX = 1_000;
+
 interface LastAttempt {
   readonly basis: object | null;
   readonly atUs: number;

@@ -2,7 +2,7 @@ import { NO_NODE } from "../../base/ids.ts";
 import { isAlive, partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import { Proposer } from "../consensus/proposer.ts";
+import { PROPOSALS_PER_STEP_MAX, Proposer } from "../consensus/proposer.ts";
 import { rejected } from "../controller/change.ts";
 import type { Change, ChangeEnd } from "../controller/change.ts";
 import type { Controller, ControllerContext } from "../controller/controller.ts";
@@ -55,14 +55,18 @@ export class Changes {
     this.#pending.push({ begin, deadlineUs, ended, onAnyBroker, change: null });
   }
 
-  /** Advances every pending change as far as the committed metadata allows. */
+  /** Advances the pending changes as far as the committed metadata allows. If too many wait, they take turns. */
   completePending(): void {
     if (this.#pending.length === 0) return;
-    this.#pending = this.#pending.filter((pending) => {
+    const waiting: PendingChange[] = [];
+    const skipped = this.#pending.filter((pending) => {
+      if (waiting.length === PROPOSALS_PER_STEP_MAX) return true;
       const end = this.#endOf(pending);
-      if (end !== null) pending.ended(end);
-      return end === null;
+      if (end === null) waiting.push(pending);
+      else pending.ended(end);
+      return false;
     });
+    this.#pending = skipped.concat(waiting);
   }
 
   /** Returns null while the change is still in progress. */

@@ -1,7 +1,7 @@
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { isMember, METADATA_VERSION } from "../../metadata/index.ts";
-import { Proposer } from "../consensus/proposer.ts";
+import { PROPOSALS_PER_STEP_MAX, Proposer } from "../consensus/proposer.ts";
 import { leaderProposed } from "../event.ts";
 import { othersOf } from "../identity/diskMarks.ts";
 import type { DiskMark } from "../identity/diskMarks.ts";
@@ -130,7 +130,9 @@ export class BrokerLifecycle {
    */
   #requestNextEpochs(ledBefore: Partitions["ledBeforeRestart"]): void {
     const { id } = this.#context.config;
+    let left = PROPOSALS_PER_STEP_MAX;
     for (const [key, metadata] of ledBefore) {
+      if (left-- === 0) return;
       const command = leadBy(metadata, id, false);
       if (this.#proposer.propose(key, command, metadata))
         this.#context.out.event(leaderProposed(id, command, "restarted"));

@@ -23,7 +23,7 @@ import type {
 import { changedRows, rowsOf } from "../../metadata/table.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type { BrokerHeartbeatRequest } from "../../wire/index.ts";
-import { Proposer } from "../consensus/proposer.ts";
+import { PROPOSALS_PER_STEP_MAX, Proposer } from "../consensus/proposer.ts";
 import type { BrokerContext } from "../context.ts";
 import { leaderProposed } from "../event.ts";
 import type { Origin } from "../outbox.ts";
@@ -35,9 +35,6 @@ import { Placement } from "./placement.ts";
  * committed commands in one step, so thousands at a time would delay its heartbeats.
  */
 export const CREATIONS_IN_FLIGHT_MAX = 250;
-
-/** The same limit for the commands that change leaders and ISRs. */
-const ELECTIONS_IN_FLIGHT_MAX = 1_000;
 
 /** The broker components that the controller uses. */
 export type ControllerContext = Pick<
@@ -132,7 +129,7 @@ export class Controller {
       if (this.#assigned.has(topic)) this.#unassigned.delete(topic.topic);
     }
     const next: PartitionKey[] = [];
-    for (const key of this.#unsettled) if (next.push(key) === ELECTIONS_IN_FLIGHT_MAX) break;
+    for (const key of this.#unsettled) if (next.push(key) === PROPOSALS_PER_STEP_MAX) break;
     for (const partition of rowsOf(metadata.partitions, next)) this.#electLeader(partition);
   }
 
@@ -362,7 +359,7 @@ export class Controller {
       if (of.group !== 0 && config.strictConfigs !== true) continue;
       const command = preferredLeader(metadata, of);
       if (command === null || command.leader === of.transferee) continue;
-      if (++count > ELECTIONS_IN_FLIGHT_MAX) {
+      if (++count > PROPOSALS_PER_STEP_MAX) {
         this.#preferredLeadersAtUs = clock.nowUs;
         return;
       }

@@ -97,9 +97,8 @@ export class Topics {
         if (topic.proposed !== null && (topic.result !== null || topic.proposed.isCommitted))
           this.#uncommittedTopics.delete(topic.requested.topic);
       }
-      const results = pending.topics.flatMap(({ result }) => result ?? []);
-      if (results.length < pending.topics.length) return true;
-      pending.ended(results);
+      if (pending.topics.some(({ result }) => result === null)) return true;
+      pending.ended(pending.topics.flatMap(({ result }) => result ?? []));
       return false;
     });
   }

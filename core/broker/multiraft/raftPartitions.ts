@@ -203,8 +203,8 @@ export class RaftPartitions {
     this.#unreported.delete(group);
     this.#copying.delete(group);
     this.#receiving.delete(group);
-    this.#queue = this.#queue.filter((one) => one !== group);
-    this.#waiting = this.#waiting.filter((one) => one !== group);
+    if (group.isQueued) this.#queue = this.#queue.filter((one) => one !== group);
+    if (group.isWaiting) this.#waiting = this.#waiting.filter((one) => one !== group);
     this.#parts.store.drop(group.group, group.snapshots);
     this.#parts.onProgress(key);
   }

@@ -1,6 +1,6 @@
 import { NO_INDEX, NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId } from "../../base/ids.ts";
-import { partitionKey } from "../../metadata/clusterMetadata.ts";
+import { partitionKey, partitionKeysOf } from "../../metadata/clusterMetadata.ts";
 import type {
   ClusterMetadata,
   PartitionKey,
@@ -40,6 +40,8 @@ const NO_NODES: readonly NodeId[] = [];
 export class Partitions {
   readonly logs: Map<PartitionKey, ReplicaLog>;
   readonly #led = new Map<PartitionKey, LedPartition>();
+  readonly #followedLogs = new Map<NodeId, Map<ReplicaLog, FollowedPartition>>();
+  /** The same partitions as lists. A removal or an update empties this map, and the next read fills it. */
   readonly #followed = new Map<NodeId, FollowedPartition[]>();
   readonly #epochsFollowed = new Map<NodeId, number>();
   readonly #ledBeforeRestart = new Map<PartitionKey, PartitionMetadata>();
@@ -106,6 +108,9 @@ export class Partitions {
 
   /** The partitions that this broker fetches, by leader. */
   get followed(): ReadonlyMap<NodeId, readonly FollowedPartition[]> {
+    if (this.#followed.size < this.#followedLogs.size) {
+      for (const [leader, all] of this.#followedLogs) this.#followed.set(leader, [...all.values()]);
+    }
     return this.#followed;
   }
 
@@ -202,11 +207,12 @@ export class Partitions {
   }
 
   /** Applies a changed topic configuration to the partitions that this broker leads. */
-  configured({ topic, config }: TopicMetadata): void {
-    for (const led of this.#led.values()) {
-      if (led.log.topic !== topic) continue;
+  configured(topic: TopicMetadata): void {
+    for (const key of partitionKeysOf(topic)) {
+      const led = this.#led.get(key);
+      if (led === undefined) continue;
       const before = led.minInsyncReplicas;
-      led.minInsyncReplicas = config.minInsyncReplicas;
+      led.minInsyncReplicas = topic.config.minInsyncReplicas;
       // A lower minimum may let the high watermark advance.
       if (led.minInsyncReplicas !== before) this.mayCompleteRequests = true;
     }
@@ -278,9 +284,10 @@ export class Partitions {
     this.#led.get(key)?.committed(metadata, this.#clock.nowUs);
     if (metadata.leader === this.#self) return;
     if (!before.replicas.includes(this.#self)) return this.#follow(metadata, log);
-    const followed = this.#followed.get(metadata.leader) ?? [];
-    const at = followed.findIndex((one) => one.log === log);
-    if (at >= 0) followed[at] = { metadata, log };
+    const followed = this.#followedLogs.get(metadata.leader);
+    if (followed?.has(log) !== true) return;
+    followed.set(log, { metadata, log });
+    this.#followed.clear();
   }
 
   #newEpoch(
@@ -325,17 +332,17 @@ export class Partitions {
   #follow(metadata: PartitionMetadata, log: ReplicaLog): void {
     if (metadata.leader === NO_NODE) return;
     this.#epochsFollowed.set(metadata.leader, this.epochsFollowed(metadata.leader) + 1);
-    const followed = this.#followed.get(metadata.leader);
-    if (followed === undefined) this.#followed.set(metadata.leader, [{ metadata, log }]);
-    else followed.push({ metadata, log });
+    const followed = this.#followedLogs.get(metadata.leader) ?? new Map();
+    const one = { metadata, log };
+    this.#followedLogs.set(metadata.leader, followed.set(log, one));
+    this.#followed.get(metadata.leader)?.push(one);
   }
 
   #unfollow(leader: NodeId, log: ReplicaLog): void {
-    const followed = this.#followed.get(leader);
-    if (followed === undefined) return;
-    const rest = followed.filter((one) => one.log !== log);
-    if (rest.length === 0) this.#followed.delete(leader);
-    else this.#followed.set(leader, rest);
+    const followed = this.#followedLogs.get(leader);
+    if (followed?.delete(log) !== true) return;
+    if (followed.size === 0) this.#followedLogs.delete(leader);
+    this.#followed.clear();
   }
 
   /**

@@ -32,6 +32,8 @@ interface SentFetch {
 interface LeaderFetch {
   /** Fetches that have no response yet, oldest first. */
   sent: readonly SentFetch[];
+  /** The partitions of the latest fetch, until that very fetch gets a response. */
+  unanswered: readonly FetchPartition[];
   /** True until the latest fetch gets a response or times out. */
   isInFlight: boolean;
   sentCount: number;
@@ -95,6 +97,7 @@ export class ReplicaFetcher {
     const fetch = this.#fetches.get(leader);
     const matching = fetch?.sent.find((one) => one.correlationId === correlationId);
     if (fetch === undefined || matching === undefined) return;
+    if (matching.partitions === fetch.unanswered) fetch.unanswered = [];
     // The other outstanding fetches requested the same records.
     fetch.sent = [];
     fetch.isInFlight = false;
@@ -170,13 +173,15 @@ export class ReplicaFetcher {
     const epochsFollowed = this.#context.partitions.epochsFollowed(leader);
     const sent = { correlationId, sentAtUs: clock.nowUs, partitions, epochsFollowed };
     fetch.sent = [...fetch.sent.slice(1 - SENT_KEPT), sent];
+    fetch.unanswered = partitions;
     fetch.isInFlight = true;
     fetch.untilUs = clock.nowUs + fetchTimeoutUs(config, fetch.lastFetchUs);
   }
 
   /**
-   * Lists the partitions that have changed, wait for the high watermark or lack this replica in their ISR. One more
-   * is listed in turn, so that an accepted fetch always shows the leader that this follower is still there.
+   * Lists the partitions that have changed, wait for the high watermark, lack this replica in their ISR or got no
+   * response. One more is listed in turn, so that an accepted fetch always shows the leader that this follower is
+   * still there.
    */
   #activateUnsettled(
     leader: NodeId,
@@ -191,7 +196,8 @@ export class ReplicaFetcher {
     });
     const { active, sentCount } = fetch;
     const inTurn = required(followed[sentCount % followed.length], "a leader has a partition");
-    for (const { key } of [inTurn.log, ...fetch.unsettled()]) {
+    const repeated = fetch.unanswered.flatMap((one) => this.#stillFollowed(leader, one)?.log ?? []);
+    for (const { key } of [inTurn.log, ...fetch.unsettled(), ...repeated]) {
       active.set(key, Math.max(active.get(key) ?? 0, sentCount + 1));
     }
   }
@@ -201,7 +207,9 @@ export class ReplicaFetcher {
     const { config, clock, partitions } = this.#context;
     const { active, sent, sentCount } = fetch;
     const fullAtUs = fetch.fullAtUs + (waits - 1) * config.fetchMaxWaitMs * 1_000;
-    let isEnough = config.partialFetches === true && clock.nowUs < fullAtUs && sent.length === 0;
+    // Only a new epoch replaces a fetch in flight, and many partitions must not be listed for each.
+    const hasNoLoss = sent.length === 0 || (waits > 1 && fetch.isInFlight);
+    let isEnough = config.partialFetches === true && clock.nowUs < fullAtUs && hasNoLoss;
     const named: FollowedPartition[] = [];
     for (const [key, idleAt] of active) {
       const one = partitions.followedOf(key);
@@ -295,6 +303,7 @@ export class ReplicaFetcher {
     if (fetch === undefined) {
       fetch = {
         sent: [],
+        unanswered: [],
         isInFlight: false,
         sentCount: 0,
         lastFetchUs: 0,

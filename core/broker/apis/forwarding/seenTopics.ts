@@ -14,14 +14,18 @@ export function withSeenTopics<Request>(
   return { ...request, seenTopics };
 }
 
+/** A request may name thousands of topics, so its list is indexed once. */
+const seenIds = new WeakMap<readonly SeenTopic[], ReadonlyMap<string, string>>();
+
 /** Whether the forwarding broker had a different id for this topic name. */
 export function isForOtherTopic(
   { topics }: ClusterMetadata,
   { seenTopics }: Forwarded<object>,
   topic: string | null,
 ): boolean {
-  const seen = seenTopics?.find((one) => one.topic === topic);
-  if (seen === undefined) return false;
-  const known = topics.get(seen.topic);
-  return known !== undefined && known.topicId !== seen.topicId;
+  if (seenTopics === undefined || topic === null) return false;
+  const ids = seenIds.get(seenTopics) ?? new Map(seenTopics.map((one) => [one.topic, one.topicId]));
+  seenIds.set(seenTopics, ids);
+  const known = topics.get(topic);
+  return known !== undefined && ids.has(topic) && known.topicId !== ids.get(topic);
 }
