@@ -9,6 +9,7 @@ import { promisify } from "node:util";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { bundled } from "../../../../scripts/build/testBundle.ts";
 import { ensureDnsmasq } from "../../../../scripts/install.mjs";
+import type { Identity } from "../../storage/disk/identity.ts";
 import { testPort } from "../../testing/testPorts.ts";
 import { TestCertificates } from "../testing/certificates.ts";
 import { DnsServer } from "../testing/dnsServer.ts";
@@ -71,10 +72,12 @@ async function chronik(args: readonly string[], input = ""): Promise<string> {
   return (await running).stdout;
 }
 
-function clusterIdOf(id: number): string {
+function identityOf(id: number): Pick<Identity, "clusterId" | "discovered"> {
   const path = join(folder, `n${id}`, "identity.json");
-  return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")).clusterId : "";
+  return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : { clusterId: "" };
 }
+
+const clusterIdOf = (id: number): string => identityOf(id).clusterId;
 
 test("waits for the right records, names each problem, and then starts one cluster", async () => {
   const first = start(1, ["--metrics-port", `${METRICS_PORT}`]);
@@ -122,6 +125,25 @@ test("two different responses of the right size start only one cluster", async (
   await stop(third.child, "SIGKILL");
   await serves(start(3), C);
   await expect.poll(() => clusterIdOf(3)).toBe(clusterIdOf(1));
+});
+
+test("a broker switches between a list and an SRV name", async () => {
+  await dns.serve({ [NAME]: [A, B, C] }, HOSTS);
+  // The ids of a list need not follow the order of the hosts.
+  const list = [C, A, B].join();
+  const [first, second] = [start(1, [], list), start(2, [], list)];
+  await serves(first, C);
+  await serves(second, A);
+  await expect.poll(() => [1, 2].map(clusterIdOf)).not.toContain("");
+
+  await stop(first.child, "SIGINT");
+  const switched = start(1);
+  await serves(switched, C);
+  expect(identityOf(1).discovered).toBe(list);
+
+  await stop(switched.child, "SIGINT");
+  await serves(start(1, [], list), C);
+  expect(identityOf(1).discovered).toBeUndefined();
 });
 
 test.each(["SIGTERM", "SIGINT"] as const)("stops on %s while DNS is silent", async (signal) => {
