@@ -111,7 +111,10 @@ const DEEDS: { readonly [K in Kind]?: (d: Decided<K>, all: readonly Decided<K>[]
     general: "stored new entries",
     brief: `Stored ${entrySpan(first!.firstIndex, d.lastIndex)}`,
   }),
-  votesCounted: (d) => ({ did: d.result === "lost" ? "lost the election" : "counted the votes" }),
+  votesCounted: (d) =>
+    d.result === "lost"
+      ? { did: "lost the election", brief: `Lost: ${d.granted} for, ${d.rejected} against` }
+      : { did: "counted the votes", brief: `Votes: ${d.granted} for, ${d.rejected} against` },
   commitFastForwarded: (d) => ({ did: `already had entry ${d.snapshotIndex}` }),
   commitFollowed: (d) => ({
     did: `learned that entry ${d.commit} is committed`,

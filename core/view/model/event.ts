@@ -30,6 +30,8 @@ export interface SentenceView {
   readonly why: RichText;
   /** In Manual mode, the main decision of each node that took one in the step, keyed by node name. */
   readonly decided?: Readonly<Record<string, { readonly text: string; readonly tone: Tone }>>;
+  /** In Manual mode, the messages that the step lost on their way to each running node, such as "heartbeat from n1". */
+  readonly lost?: Readonly<Record<string, string>>;
 }
 
 /** The last action and its most important results so far. It shows their order, and claims no cause. */

@@ -124,6 +124,9 @@ export interface LogCellView {
   readonly kind?: MetadataCommand["kind"] | "noOp" | "membership" | "records";
   /** The effect of a "membership" entry. If it is about one node, that is the `subject`. */
   readonly change?: "learners" | "enterJoint" | "leaveJoint" | "removal" | "voters" | "none";
+  /** For "enterJoint", the nodes that become voters, and those that cease to be. */
+  readonly promoted?: readonly string[];
+  readonly demoted?: readonly string[];
   /** The topic, resource or node that the command is about, or the key of the last record. */
   readonly subject?: string;
   /** The command in one word, such as "topic". */

@@ -36,12 +36,23 @@ const CHANGE_WORDS: Readonly<Record<Change, string>> = {
   none: "no-op",
 };
 
-function changeOf({ type, data }: DescribedEntry): { change: Change; subject?: string } {
+type ChangeFacts = Pick<LogCellView, "subject" | "promoted" | "demoted"> & { change: Change };
+
+function changeOf({ type, data }: DescribedEntry): ChangeFacts {
   const decoded = data && decodeConfChange({ type, data });
   if (decoded === undefined || "error" in decoded) return { change: "voters" };
   const change = asV2(decoded);
   if (leavesJoint(change)) return { change: "leaveJoint" };
-  if (entersJoint(change)) return { change: "enterJoint" };
+  const nodes = (...types: string[]): string[] =>
+    change.changes.flatMap((one) =>
+      types.includes(one.type) ? nodeName(nodeOfMember(one.nodeId)) : [],
+    );
+  if (entersJoint(change))
+    return {
+      change: "enterJoint",
+      promoted: nodes("ConfChangeAddNode"),
+      demoted: nodes("ConfChangeAddLearnerNode", "ConfChangeRemoveNode"),
+    };
   const single = change.changes[0]!;
   if (single.type === "ConfChangeUpdateNode") return { change: "none" };
   const subject = nodeName(nodeOfMember(single.nodeId));

@@ -4,6 +4,7 @@ import { useView } from "../../pageContext.ts";
 import { useDetails } from "../../shared/hooks/useDetails.ts";
 import { toneClass } from "../marks/paint.ts";
 import type { Tone } from "../marks/paint.ts";
+import { appliedKeys, keysText, leaderLog } from "./facts.ts";
 import { readWords } from "./readWords.ts";
 
 interface Result {
@@ -15,14 +16,14 @@ interface Result {
 type Timed = Result & { readonly atUs: number };
 
 const RESULTS_MAX = 2;
-const APPLIED_MAX = 6;
 
 /** The client's latest records and reads in the followed group, oldest first. */
 export function ClientResults(): ReactNode {
   const world = useView((state) => (state.world?.raft.followed?.isManual ? state.world : null));
   useDetails("partition", world?.raft.followed?.partition ?? null);
-  const results =
-    world === null ? [] : [...resultsOf(world).slice(-RESULTS_MAX), ...stateMachine(world)];
+  const isChapter = useView(({ stage }) => stage?.chapter != null);
+  if (world === null) return null;
+  const results = [...resultsOf(world, isChapter).slice(-RESULTS_MAX), ...stateMachines(world)];
   if (results.length === 0) return null;
   return (
     <ul className="log-results" aria-label="Client">
@@ -35,11 +36,11 @@ export function ClientResults(): ReactNode {
   );
 }
 
-function resultsOf({ sent, requests, raft, nodes }: WorldView): Timed[] {
+function resultsOf({ sent, requests, raft, nodes }: WorldView, includesSetup: boolean): Timed[] {
   const records = sent
     .filter(({ partition }) => partition === raft.followed?.partition)
     // The view has no requests for the records of a scenario's setup.
-    .filter(({ id }) => requests.some(({ operation }) => operation === id))
+    .filter(({ id }) => includesSetup || requests.some(({ operation }) => operation === id))
     .map(({ key, attempts, sequence, state, isRejected, attemptAtUs }): Timed => ({
       atUs: attemptAtUs,
       command: `Client ${attempts > 1 ? "resent" : "sent"} ${key}${sequence === null ? "" : ", with a serial number"}`,
@@ -53,15 +54,17 @@ function resultsOf({ sent, requests, raft, nodes }: WorldView): Timed[] {
   return [...records, ...reads].sort((a, b) => a.atUs - b.atUs);
 }
 
-/** The records that the leader has applied, once a snapshot or a resent record makes them differ from its log. */
-function stateMachine({ sent, raft, logs, partitions, summary: { leader } }: WorldView): Result[] {
-  const differs =
-    sent.some(({ attempts }) => attempts > 1) || (logs[leader ?? ""]?.snapshotIndex ?? 0) > 0;
-  const replica = partitions[raft.followed?.partition ?? ""]?.replicaLogs.find(
-    ({ node }) => node === leader,
-  );
-  const keys = replica?.records.map(({ key, value }) => key || value) ?? [];
-  if (!differs || keys.length === 0) return [];
-  const outcome = (keys.length > APPLIED_MAX ? "… " : "") + keys.slice(-APPLIED_MAX).join(", ");
-  return [{ command: `${leader}’s state machine`, outcome, tone: "ink" }];
+/** The records that the leader and a snapshot's receivers have applied, once a snapshot or a retry can make them differ from the log. */
+function stateMachines(world: WorldView): Result[] {
+  const { sent, logs, summary } = world;
+  const earlier = leaderLog(world)?.cells.filter(({ term }) => term < summary.term) ?? [];
+  const invitesRetry = ({ key, state }: WorldView["sent"][number]): boolean =>
+    state === "waiting" && earlier.some(({ subject }) => subject === key);
+  const hasRetry = sent.some((one) => one.attempts > 1 || invitesRetry(one));
+  return Object.values(logs).flatMap(({ node, snapshotIndex, history }): Result[] => {
+    const differs =
+      node === summary.leader ? hasRetry || snapshotIndex > 0 : history?.install !== undefined;
+    const outcome = differs ? keysText(appliedKeys(world, node)) : "";
+    return outcome === "" ? [] : [{ command: `${node}’s state machine`, outcome, tone: "ink" }];
+  });
 }

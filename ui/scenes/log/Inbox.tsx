@@ -17,14 +17,15 @@ import type { RowParts } from "./LogGuides.tsx";
 /** A node's waiting messages and cut links, and what it has just decided. */
 export function Inbox({ row, layout: { notes, isStacked, rowTop, pitch } }: RowParts): ReactNode {
   const { small } = useSceneBox();
-  const { name, note, cutFrom, term, title } = row;
+  const { name, note, cutFrom, lostMessages, term, title } = row;
   const messages = useList((state) =>
     messagesTo(name, state).filter(({ heldAtUs }) => heldAtUs !== null),
   );
   const kinds = groups(messages, messageNoun).map(([, alike]) => alike);
-  const room = notes.width > 14 * small && cutFrom.length === 0 ? 2 : 1;
+  const hasLosses = cutFrom.length > 0 || lostMessages !== null;
+  const room = notes.width > 14 * small && !hasLosses ? 2 : 1;
   const chips = kinds.length > room ? [messages] : kinds;
-  const hasChips = chips.length + cutFrom.length > 0;
+  const hasChips = chips.length > 0 || hasLosses;
   const isOneLine = isStacked || (hasChips && pitch < 2.9 * small);
   const status = `${title}, term ${term}`;
   return (
@@ -55,6 +56,11 @@ export function Inbox({ row, layout: { notes, isStacked, rowTop, pitch } }: RowP
         {chips.map((alike) => (
           <Chip key={alike[0]!.id} messages={alike} />
         ))}
+        {lostMessages === null ? null : (
+          <span className="log-chip is-lost">
+            <Fitting texts={[`lost: ${lostMessages}`, "lost"]} />
+          </span>
+        )}
         {isOneLine && note !== null ? (
           <Span tone={note.tone}>
             <Fitting texts={[note.title, ""]} after={2} />

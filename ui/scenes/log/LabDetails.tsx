@@ -89,7 +89,7 @@ export function Progress({ row: { progress }, layout }: RowParts): ReactNode {
 /** The old and the new voters of a joint configuration, each with its count. */
 export function Voters({ picture: { rows, voterSets }, layout }: LogParts): ReactNode {
   const { small } = useSceneBox();
-  const { rowYs, rowTop, pitch, headY, nextIndexY } = layout;
+  const { rowYs, rowTop, pitch, headY, nextIndexY, isStacked } = layout;
   const yOf = (at: number): number => rowYs[at]! + rowTop + pitch / 2;
   return voterSets.map(({ name, voters, subject, counted, hasMajority }, column) => {
     const { x, width } = layout.voters[column]!;
@@ -123,8 +123,12 @@ export function Voters({ picture: { rows, voterSets }, layout }: LogParts): Reac
             {count}
           </ShapeText>
         )}
-        {column > 0 ? null : (
+        {column === 0 ? (
           <Label x={-width / 2 - small} y={nextIndexY} anchor="end" tone="quiet">
+            {subject}
+          </Label>
+        ) : subject === voterSets[0]!.subject || isStacked ? null : (
+          <Label x={width / 2 + small} y={nextIndexY} tone="quiet">
             {subject}
           </Label>
         )}

@@ -2,6 +2,7 @@ import type { ReactNode, SVGProps } from "react";
 import { Cell } from "../marks/Cell.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { Piece } from "./columns.ts";
+import { keysText } from "./facts.ts";
 import type { LostEntry } from "./facts.ts";
 import { commandNames } from "./labWords.ts";
 import { spanOf } from "./layout.ts";
@@ -75,7 +76,7 @@ export function RowCells({ row, picture, layout, onPick }: RowParts): ReactNode 
 
 /** In a lesson, a snapshot is smaller than the entries that it replaced, whose place stays empty. */
 function Snapshot({ row, picture: { isLab }, layout }: RowParts): ReactNode {
-  const { snapshotIndex: index, snapshotTerm: term, compacted } = row;
+  const { snapshotIndex: index, snapshotTerm: term, snapshotKeys: keys, compacted } = row;
   const { small, text } = useSceneBox();
   const span = spanOf(layout, 1, index);
   const width = span.width >= 15 * text && !isLab ? 7.5 * text : span.width;
@@ -99,7 +100,7 @@ function Snapshot({ row, picture: { isLab }, layout }: RowParts): ReactNode {
         width={width}
         look="solid"
         textSize={text}
-        text={["Snapshot", "S"]}
+        text={[...(keys.length > 0 ? [`Snapshot: ${keysText(keys)}`] : []), "Snapshot", "S"]}
         note={
           isLab
             ? [

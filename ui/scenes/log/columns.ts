@@ -2,6 +2,7 @@ import type { LogCellView, LogRowView } from "@chronik/core/view";
 import { termAt } from "../board/logColumns.ts";
 import { committedIn, entryAt, focusOf, highestCommit, lostEntries, shows } from "./facts.ts";
 import type { LogInput } from "./facts.ts";
+import { jointOf } from "./voterSets.ts";
 
 /** One index, or a collapsed range of them. */
 export interface Column {
@@ -39,7 +40,7 @@ export function columnsOf(input: LogInput, countMax: number): Column[] {
   if (input.isLab) {
     const logs = Object.values(world.logs);
     // nextIndex gets a column if there is room, which a joint configuration needs for its voters.
-    const nexts = world.raft.joint ? [] : logs.map(({ progress }) => progress?.next ?? 0);
+    const nexts = jointOf(world) ? [] : logs.map(({ progress }) => progress?.next ?? 0);
     return foldedColumns(
       logs,
       Math.max(end, Math.min(countMax, Math.max(LAB_COUNT_MIN, ...nexts))),

@@ -1,5 +1,6 @@
 import type { LogCellView, LogRowView, NodeView, WorldView } from "@chronik/core/view";
 import { LANES_WINDOW_US } from "@chronik/core/view";
+import { sum } from "d3-array";
 import type { SceneProps } from "../scene.ts";
 import type { LogDetail, LogSpec } from "./spec.ts";
 
@@ -99,11 +100,36 @@ export function committedIn(world: WorldView, log: LogRowView): number {
   return Math.min(commit, (conflict?.index ?? Infinity) - 1);
 }
 
+/** The keys of the last records that a member of the followed group has applied. */
+export function appliedKeys({ partitions, raft }: WorldView, name: string): string[] {
+  const replicas = partitions[raft.followed?.partition ?? ""]?.replicaLogs;
+  const records = replicas?.find(({ node }) => node === name)?.records ?? [];
+  return records.map(({ key, value }) => key || value);
+}
+
+/** The applied records that the log no longer has. A key tells them apart only if it was sent once. */
+export function snapshotKeys(world: WorldView, log: LogRowView): string[] {
+  if (log.snapshotIndex === 0 || world.log.firstIndex > log.snapshotIndex + 1) return [];
+  const keys = appliedKeys(world, log.node);
+  const sendsOf = (key: string): number =>
+    sum(world.sent, (one) => (one.key === key ? one.attempts : 0));
+  if (keys.some((key) => sendsOf(key) !== 1)) return [];
+  return keys.filter((key) => log.cells.every(({ subject }) => subject !== key));
+}
+
+const KEYS_MAX = 6;
+
+export const keysText = (keys: readonly string[]): string =>
+  (keys.length > KEYS_MAX ? "… " : "") + keys.slice(-KEYS_MAX).join(", ");
+
 /** The entries that a leader overwrote, or that a crash destroyed, in index order. */
 export function lostEntries(input: LogInput, log: LogRowView): LostEntry[] {
   if (isManual(input))
     return (log.truncated ?? [])
-      .filter(({ index }) => index > log.lastIndex)
+      .filter(
+        ({ index, kind }) =>
+          index > log.lastIndex || (kind === "records" && shows(input, "commands")),
+      )
       .map((entry) => ({ index: entry.index, term: entry.term, entry }));
   const lost = new Map<number, LostEntry>();
   const { firstIndex } = input.world.log;

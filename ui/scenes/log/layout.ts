@@ -4,6 +4,7 @@ import type { Column } from "./columns.ts";
 import { asksFor } from "./facts.ts";
 import type { LogPicture } from "./picture.ts";
 import type { LogSpec } from "./spec.ts";
+import { jointOf } from "./voterSets.ts";
 
 export interface Span {
   readonly x: number;
@@ -57,9 +58,8 @@ export function columnsMax(box: SceneBox, lab: WorldView | null = null): number 
   const ems = box.width / box.small;
   if (lab === null) return Math.max(4, Math.min(10, Math.floor((ems - 24) / 4.5)));
   const count = isNarrow(box) ? (ems - 4) / 2 : Math.max(12, (ems - 26) / 2.7);
-  const { followed, joint } = lab.raft;
   // A metadata command needs a wider cell than a record.
-  return Math.max(4, Math.floor(count * (followed ? 1 : 0.7)) - (joint ? 3 : 0));
+  return Math.max(4, Math.floor(count * (lab.raft.followed ? 1 : 0.7)) - (jointOf(lab) ? 3 : 0));
 }
 
 /** Sizes are in ems of the box's smallest text, so that the projector scales them. */

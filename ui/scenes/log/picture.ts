@@ -24,6 +24,7 @@ import {
   probedLog,
   shows,
   sidesOf,
+  snapshotKeys,
   withSelectedEntry,
 } from "./facts.ts";
 import type { LogInput, LostEntry, Member } from "./facts.ts";
@@ -71,7 +72,11 @@ export interface Row {
   readonly isTitleDrawn: boolean;
   /** The nodes whose link to this one is cut. */
   readonly cutFrom: readonly string[];
+  /** The messages to this node that the step has lost. */
+  readonly lostMessages: string | null;
   readonly snapshotIndex: number;
+  /** The keys of the records in the snapshot; empty if they are unknown. */
+  readonly snapshotKeys: readonly string[];
   readonly snapshotTerm: number;
   /** Explains the space before the snapshot, from the longest wording to the shortest. */
   readonly compacted: readonly string[];
@@ -144,7 +149,11 @@ export function logPicture(given: LogInput, columnsMax: number): LogPicture {
               .filter(({ to, isCut }) => isCut && to === node.name)
               .map(({ from }) => from)
           : [],
+        lostMessages:
+          (isManual(input) && !input.isAnswerHidden && input.world.sentence.lost?.[node.name]) ||
+          null,
         snapshotIndex: log.snapshotIndex,
+        snapshotKeys: isManual(input) ? snapshotKeys(input.world, log) : [],
         snapshotTerm: log.snapshotTerm ?? 0,
         compacted: compactedWords(log, input.world),
         pieces: [...piecesOf(log, columns), ...awaited],

@@ -125,6 +125,9 @@ export const ELECTION_CLAIMS: readonly Claim[] = [
   record("timed out <N>, which started the election for term <D>", (g, n, term) =>
     g.had(n, "roleChanged", { term, cause: "askedToTimeOut" }),
   ),
+  record("<N> cannot win term <D>", (g, n, term) =>
+    g.had(n, "roleChanged", { term, from: "candidate", cause: "electionLost" }),
+  ),
   record("<N> asked <N> to take over", (g, from, to) => g.sent(from, to, /TimeoutNow/).length > 0),
   state("^<N> is a candidate in .* needs <D> of <D> votes", needs),
   state(

@@ -1,3 +1,4 @@
+import { messageNoun } from "../../cluster/flightView.ts";
 import { deedsOf } from "../../decisions/round.ts";
 import type { Decided } from "../../decisions/round.ts";
 import type { SentenceView } from "../../model/event.ts";
@@ -62,12 +63,27 @@ export function groupSentence(
       tone: decision.kind.endsWith("Rejected") ? "warn" : "plain",
     },
   ]);
+  const lost = lostByReceiver(step, group);
   const { isRoutine: _, ...sentences } = summary ?? state();
   return {
     eventId: summary === null ? 0 : step.startId,
     ...sentences,
     ...(decided.length > 0 && { decided: Object.fromEntries(decided) }),
+    ...(lost.length > 0 && { lost: Object.fromEntries(lost) }),
   };
+}
+
+function lostByReceiver(step: Step, group: number | null): (readonly [string, string])[] {
+  const flights = step
+    .of("messageLost")
+    .flatMap(({ event }) => (event.reason === "nodeDown" ? [] : event.flight))
+    .filter(({ payload }) => payload.kind === "raft" && payload.group === group);
+  return flights.map((flight) => {
+    const { length } = flights.filter(({ to }) => to.name === flight.to.name);
+    const text =
+      length > 1 ? `${length} messages` : `${messageNoun(flight)} from ${flight.from.name}`;
+    return [flight.to.name, text];
+  });
 }
 
 /** The summaries that need no decisions, by the event that they replace. */

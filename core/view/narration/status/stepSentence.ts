@@ -260,6 +260,11 @@ function election({ scene, step, decisions }: Outcome): Sentences | null {
   const isCounting = counter !== undefined && last?.event.cause !== "preVoteWon";
   const counted = isCounting ? tally(scene, scene.nodes[nodeName(counter.by)]) : null;
   if (counted !== null || last === undefined) return counted;
+  if (last.event.cause === "electionLost" && last.event.from === "candidate")
+    return {
+      ...newsSentence(last)!,
+      what: say`${nodeNoun(last.node)} cannot win ${termNoun(last.event.term)}.`,
+    };
   const rivals = changes.filter(
     ({ event }) => event.to === "candidate" && event.term === last.event.term,
   );
