@@ -27,7 +27,7 @@ const VERDICT =
 
 for (const [lecture, stepCounts] of [
   ["Lecture 1", { election: 5, replication: 8, safety: 6 }],
-  ["Lecture 2", { membership: 7, compaction: 5, clients: 6 }],
+  ["Lecture 2", { membership: 9, compaction: 5, clients: 6 }],
 ] as const) {
   test(`presents ${lecture} with Page Down and Page Up alone`, async ({ cluster, page }) => {
     test.slow();

@@ -142,19 +142,18 @@ test("states that a proposed change is uncommitted, which its answer explains", 
   expect(plainText(play(FIVE, [SHRINK]).sentence.why)).toContain("not committed yet");
 });
 
-const firstTwo = (chapter: typeof safety): string =>
-  chapter
-    .slice(0, 2)
-    .flatMap(({ script = "", act }) => [script, act.script])
-    .join("\n");
-
 test("does not credit a new leader with its predecessor's appends", () => {
-  const { what } = play(firstTwo(membership), [on("snapshot n1"), QUIET]).sentence;
+  const { script, act } = membership.at(-1)!;
+  const { what } = play(`${script}\n${act.script}`, [on("snapshot n1"), QUIET]).sentence;
   expect(plainText(what)).toBe("n3 is the Raft leader in term 2, after a handover.");
 });
 
 test("does not suggest that counting commits an entry of an earlier term", () => {
-  const { why } = play(safety[0].script, [firstTwo(safety).replace(safety[0].script, "")]).sentence;
+  const [first, second] = safety;
+  // Without n2's ack, n1 knows of only two replicas.
+  const unacknowledged = second!.script!.split(to(2))[0]!;
+  const steps = [first.act.script, unacknowledged, second!.act.script];
+  const { why } = play(first.script, steps).sentence;
   expect(plainText(why)).toBe("A leader counts replicas only for entries of its own term.");
 });
 

@@ -98,10 +98,19 @@ describe("the chapter links of release 0.6.0", () => {
   const hasStep = (chapter: string | null, step: string | null): boolean =>
     SLIDES.some((slide) => slide.chapter.name === chapter && slide.name === step);
 
-  test.each(["election", "replication", "safety", "membership", "compaction", "clients"])(
-    "%s still has a result for step 2",
-    (chapter) => expect(hasStep(chapter, "2-result")).toBe(true),
-  );
+  test.each(
+    Object.entries({
+      election: 5,
+      replication: 8,
+      safety: 6,
+      membership: 7,
+      compaction: 5,
+      clients: 6,
+    }),
+  )("%s still has a question and a result for each of its %i steps", (chapter, length) => {
+    const steps = Array.from({ length }, (_, at) => [`${at + 1}`, `${at + 1}-result`]).flat();
+    expect(steps.filter((step) => !hasStep(chapter, step))).toEqual([]);
+  });
 
   test("one with the teacher's own action finds its step, and replays", async () => {
     const path = join(import.meta.dirname, "0.6.0", "chapter.txt");

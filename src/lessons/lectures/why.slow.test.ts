@@ -19,7 +19,7 @@ test.each([
       /is more up-to-date/,
       /^n5 won term 5 without record a/,
       /also commits record a/,
-      /the scenario powered off n1/,
+      /^n1, n2 and n3 rejected n5, because n5.s log ended in an earlier term/,
     ],
   ],
   [
