@@ -79,16 +79,17 @@ export function electionState(
 ): ElectionState {
   const { state, isStandalone, isPaused } = process;
   const isRunning = state === "running";
-  const isTicking = isRunning && !process.hasStoppedTimers && !process.awaitsMetadata;
-  const hasTimer = isTicking && isVoter && status !== null && status.role !== "leader";
+  const isOpen = isRunning && !process.awaitsMetadata;
+  const hasTimer = isOpen && isVoter && status !== null && status.role !== "leader";
+  const isFrozen = isPaused || process.hasStoppedTimers === true;
   return {
     role: isRunning ? (status?.role ?? (isStandalone ? "leader" : "follower")) : "follower",
     term: status?.term ?? 0,
     votedFor: nameOrNull(status?.vote ?? 0),
     leader: isRunning ? nameOrNull(status?.lead ?? 0) : null,
     votes: isRunning ? votesOf(status) : {},
-    timer: hasTimer && !isPaused ? timerView(world, process, status) : null,
-    pausedTimer: hasTimer && isPaused ? pausedTimerView(world, process, status) : null,
+    timer: hasTimer && !isFrozen ? timerView(world, process, status) : null,
+    pausedTimer: hasTimer && isFrozen ? pausedTimerView(world, process, status) : null,
   };
 }
 
@@ -136,14 +137,18 @@ function timerView(world: Timing, process: MemberProcess, status: RaftStatus): T
   };
 }
 
-/** A paused process gets no ticks, so the remaining time is constant. */
+/** A paused process or a group in Manual mode gets no ticks, so the remaining time is constant. */
 function pausedTimerView(
   world: Timing,
   process: MemberProcess,
   status: RaftStatus,
 ): PausedTimerView {
   const tickUs = process.clock.spanUs(world.options.tickUs);
-  return { leftUs: ticksLeft(status) * tickUs, longestUs: longestTicks(world) * tickUs };
+  return {
+    leftUs: ticksLeft(status) * tickUs,
+    timeoutUs: status.randomizedElectionTimeoutTicks * tickUs,
+    longestUs: longestTicks(world) * tickUs,
+  };
 }
 
 /** Includes the next tick. */

@@ -73,9 +73,11 @@ export interface NodeView {
   readonly clockPercent: number;
 }
 
-/** The election timer of a paused node, which does not run down until the node resumes. */
+/** The election timer of a paused node or of a member in Manual mode, which does not run down. */
 export interface PausedTimerView {
   readonly leftUs: number;
+  /** The timeout that the node has drawn. */
+  readonly timeoutUs?: number;
   /** The maximum timeout, as in `TimerView`. */
   readonly longestUs: number;
 }

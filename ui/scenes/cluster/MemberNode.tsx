@@ -1,4 +1,3 @@
-import type { TimerView } from "@chronik/core/view";
 import { useRef } from "react";
 import type { ReactNode } from "react";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
@@ -9,7 +8,7 @@ import { Fitting, Label, Line } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { LINE } from "./clusterLayout.ts";
 import type { Area, ClusterLayout, Seat } from "./clusterLayout.ts";
-import { tenths } from "./group.ts";
+import { hasTimer, tenths, timeLeftUs } from "./group.ts";
 import type { Member } from "./group.ts";
 import { detailLine, roleLine, termLine } from "./memberWords.ts";
 import type { Situation } from "./memberWords.ts";
@@ -34,7 +33,7 @@ export function MemberNode(props: MemberNodeProps): ReactNode {
     ...(member.membership === "outside" ? [] : [termLine(member, situation.before)]),
     ...(detail === null ? [] : [detail]),
   ];
-  const timer = showsTimer && detail === null && lines.length < lineCount ? member.timer : null;
+  const showsTime = showsTimer && hasTimer(member) && detail === null && lines.length < lineCount;
   // All timers use the same wording, and all disks the same width.
   const narrowest = Math.min(...layout.seats.map(({ labelWidth }) => labelWidth));
   const diskWidth = Math.min(narrowest - 2, 2 * diskHeight + 2 * text);
@@ -45,7 +44,7 @@ export function MemberNode(props: MemberNodeProps): ReactNode {
       seat={seat}
       layout={layout}
       lines={lines.slice(0, lineCount)}
-      footer={timer && <TimeLeft timer={timer} isRoomy={narrowest >= 8.5 * text} />}
+      footer={showsTime && <TimeLeft member={member} isRoomy={narrowest >= 8.5 * text} />}
       timer={showsTimer ? <TimerRing node={member} radius={layout.outline} /> : null}
     >
       {diskHeight === 0 ? null : (
@@ -61,10 +60,10 @@ export function MemberNode(props: MemberNodeProps): ReactNode {
   );
 }
 
-function TimeLeft({ timer, isRoomy }: { timer: TimerView; isRoomy: boolean }): ReactNode {
+function TimeLeft({ member, isRoomy }: { member: Member; isRoomy: boolean }): ReactNode {
   const span = useRef<HTMLSpanElement>(null);
   useReadout((nowUs) => {
-    const left = tenths(Math.max(0, timer.expiresAtUs - nowUs));
+    const left = tenths(timeLeftUs(member, nowUs));
     setText(span.current, isRoomy ? `times out in ${left}` : `${left} left`);
   });
   return (

@@ -1,4 +1,3 @@
-import type { TimerView } from "@chronik/core/view";
 import { useRef } from "react";
 import type { ReactNode } from "react";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
@@ -6,8 +5,8 @@ import { setText } from "../../shared/setText.ts";
 import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { Area } from "./clusterLayout.ts";
-import { tenths, timeoutUs } from "./group.ts";
-import type { Race } from "./group.ts";
+import { longestTimeoutUs, tenths, timeLeftUs, timeoutUs } from "./group.ts";
+import type { Member, Race } from "./group.ts";
 
 interface TimeoutsProps {
   readonly race: Race;
@@ -33,10 +32,7 @@ export function Timeouts({
   const left = 2.2 * text;
   const isOver = winners.length > 0;
   const labelWidth = isOver ? 3 * text : 5.4 * small + 6;
-  const longestUs = Math.max(
-    roundTripUs ?? 0,
-    ...runners.map(({ timer }) => timer?.longestUs ?? 0),
-  );
+  const longestUs = Math.max(roundTripUs ?? 0, ...runners.map(longestTimeoutUs));
   const widthOf = (us: number): number => ((area.width - left - labelWidth) * us) / longestUs;
   const height = Math.min(rowHeight - 3, 1.6 * small);
   const rowY = (at: number): number => (at + 1.5) * rowHeight;
@@ -58,7 +54,7 @@ export function Timeouts({
         <Span tone="quiet">{isOver ? null : <Fitting texts={["  time left", ""]} />}</Span>
       </Label>
       {runners.map((runner, at) => {
-        const { name, timer } = runner;
+        const { name } = runner;
         const width = widthOf(timeoutUs(runner));
         const isWinner = winners.includes(name);
         return (
@@ -97,7 +93,7 @@ export function Timeouts({
                 {tenths(timeoutUs(runner))}
               </Label>
             ) : (
-              <Remaining timer={timer!} x={left} width={width} height={height} />
+              <Remaining runner={runner} x={left} width={width} height={height} />
             )}
           </g>
         );
@@ -135,19 +131,19 @@ export function Timeouts({
 }
 
 interface RemainingProps {
-  readonly timer: TimerView;
+  readonly runner: Member;
   readonly x: number;
   readonly width: number;
   readonly height: number;
 }
 
-function Remaining({ timer, x, width, height }: RemainingProps): ReactNode {
+function Remaining({ runner, x, width, height }: RemainingProps): ReactNode {
   const { small } = useSceneBox();
   const bar = useRef<SVGRectElement>(null);
   const span = useRef<HTMLSpanElement>(null);
-  const wholeUs = timer.expiresAtUs - timer.startedAtUs;
+  const wholeUs = timeoutUs(runner);
   useReadout((nowUs) => {
-    const leftUs = Math.min(wholeUs, Math.max(0, timer.expiresAtUs - nowUs));
+    const leftUs = Math.min(wholeUs, timeLeftUs(runner, nowUs));
     bar.current?.setAttribute("width", ((width * leftUs) / wholeUs).toFixed(0));
     setText(span.current, `${tenths(leftUs, "")} of ${tenths(wholeUs)}`);
   });

@@ -40,6 +40,12 @@ export const leaderOf = <One extends NodeView>(members: readonly One[]): One | u
     .toSorted((one, other) => other.term - one.term)
     .at(0);
 
+/** Counts a leader of an earlier term as a follower. */
+export const withoutStaleLeaders = (members: readonly Member[]): readonly Member[] =>
+  members.map((one) =>
+    one.role === "leader" && one.term < highestTerm(members) ? { ...one, role: "follower" } : one,
+  );
+
 /** The leaders of that term. Only a faulty Raft has two. */
 export const leadersOf = (members: readonly Member[]): readonly Member[] =>
   members.filter(({ role, term }) => role === "leader" && term === leaderOf(members)?.term);
@@ -123,21 +129,31 @@ export interface Race {
   readonly winners: readonly string[];
 }
 
-export const timeoutUs = ({ timer }: Member): number =>
-  timer === null ? 0 : timer.expiresAtUs - timer.startedAtUs;
+type Timed = Pick<NodeView, "timer" | "pausedTimer">;
+
+export const timeoutUs = ({ timer, pausedTimer }: Timed): number =>
+  timer === null ? (pausedTimer?.timeoutUs ?? 0) : timer.expiresAtUs - timer.startedAtUs;
+
+export const timeLeftUs = ({ timer, pausedTimer }: Timed, nowUs: number): number =>
+  timer === null ? (pausedTimer?.leftUs ?? 0) : Math.max(0, timer.expiresAtUs - nowUs);
+
+export const longestTimeoutUs = ({ timer, pausedTimer }: Timed): number =>
+  (timer ?? pausedTimer)?.longestUs ?? 0;
+
+/** Includes a timer that Manual mode has stopped. */
+export const hasTimer = (node: NodeView): boolean => isUp(node) && longestTimeoutUs(node) > 0;
 
 /**
  * A campaign replaces every node's timeout, so the timeouts that caused it are taken from `before`. That is
  * sound only if exactly one election has started since, and the shortest timeouts started it.
  */
 export function raceOf(members: readonly Member[], before: readonly Member[], nowUs: number): Race {
-  const hasTimer = ({ timer }: Member): boolean => timer !== null;
   const live: Race = { runners: members.filter(hasTimer), winners: [] };
   const term = highestTerm(before);
   if (highestTerm(members) > term + 1 || isSameLeader(members, before)) return live;
   const runners = before.filter(
     (old) =>
-      hasTimer(old) &&
+      old.timer !== null &&
       members.some(
         (now) => now.name === old.name && isUp(now) && now.processSinceUs === old.processSinceUs,
       ),
@@ -183,13 +199,9 @@ export function removalOf(members: readonly Member[], logs: WorldView["logs"]): 
  * A node's remaining timeout as a fraction of the longest one, so that the shortest arc times out first. A paused
  * node's timer is frozen.
  */
-export function timerFraction(
-  { timer, pausedTimer }: Pick<NodeView, "timer" | "pausedTimer">,
-  nowUs: number,
-): number {
-  const leftUs = timer === null ? (pausedTimer?.leftUs ?? 0) : timer.expiresAtUs - nowUs;
-  const longestUs = (timer ?? pausedTimer)?.longestUs ?? 0;
-  return longestUs <= 0 ? 0 : Math.min(1, Math.max(0, leftUs / longestUs));
+export function timerFraction(node: Timed, nowUs: number): number {
+  const longestUs = longestTimeoutUs(node);
+  return longestUs <= 0 ? 0 : Math.min(1, timeLeftUs(node, nowUs) / longestUs);
 }
 
 /** A duration with one decimal, which is the resolution of an election timer. */
