@@ -35,7 +35,11 @@ export interface CommandPath {
  */
 export async function settled(page: Page): Promise<void> {
   const options = { polling: 20, timeout: 0 };
-  await page.waitForFunction((busy) => document.querySelector(busy) === null, BUSY_PANEL, options);
+  const isSettled = (busy: string): boolean => {
+    dispatchEvent(new Event("chronik:finishMotion"));
+    return document.querySelector(busy) === null;
+  };
+  await page.waitForFunction(isSettled, BUSY_PANEL, options);
 }
 
 /** Runs a command on an object using the given input method. */

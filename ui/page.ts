@@ -204,6 +204,8 @@ export interface PlaybackState {
   readonly seeking?: { readonly atUs: number; readonly toUs: number } | null;
   /** Whether the view does not show the last action or undo yet. */
   readonly isActing?: boolean;
+  /** Whether a step of Manual mode is playing its rounds, so that `world` is a state on the way to its result. */
+  readonly isMoving?: boolean;
   /** The step unit: an event, or a Ready or clock tick on the selected node. */
   readonly stepBy: StepUnit;
   /** Whether playback slows down automatically after notable events. */
@@ -270,6 +272,7 @@ export type Intent =
   | { readonly kind: "setAutoSlow"; readonly on: boolean }
   /** Cancels a long replay and leaves the playhead where it is. */
   | { readonly kind: "cancelSeek" }
+  | { readonly kind: "finishMotion" }
   | { readonly kind: "resetBaseline" }
   | { readonly kind: "compare"; readonly branch: string | null }
   /** Opens a built-in scenario. `openRun` reopens the cluster with other options. */

@@ -35,7 +35,7 @@ function setUp() {
     follow: () => {},
     player: {
       actAndSettle: () => {},
-      playOn: () => {},
+      finishMotion: () => {},
       jump: (command) => void jumps.push(command),
       send: (command) => void acts.push(command),
       scrub: (toUs) => void calls.push(`scrub ${toUs}`),

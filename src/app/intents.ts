@@ -27,7 +27,7 @@ export interface IntentParts {
   readonly playback: Actor<typeof playbackMachine>;
   readonly player: Pick<
     Player,
-    "jump" | "send" | "actAndSettle" | "playOn" | "scrub" | "endScrub" | "compare" | "cancel"
+    "jump" | "send" | "actAndSettle" | "finishMotion" | "scrub" | "endScrub" | "compare" | "cancel"
   >;
   readonly openSeed: (seed: number) => void;
   readonly navigate: (to: Destination, move: Move) => void;
@@ -58,7 +58,7 @@ function dispatch(intent: Intent, parts: IntentParts): void {
       if (action.kind === "setManual" ? action.on : world?.raft.followed?.isManual)
         return player.actAndSettle(action);
       player.send({ kind: "act", action });
-      if (action.kind === "setManual") player.playOn();
+      if (action.kind === "setManual") playback.send({ type: "play" });
       return;
     }
     case "startClient": {
@@ -84,6 +84,9 @@ function dispatch(intent: Intent, parts: IntentParts): void {
     case "scrubEnd":
       playback.send({ type: "scrubEnd" });
       return player.endScrub();
+    case "finishMotion":
+      player.finishMotion();
+      return store.flush();
     case "setSpeed":
       return playback.send({ type: "setSpeed", speed: intent.speed });
     case "seek": {

@@ -5,10 +5,12 @@ import type { FrameBus } from "./frameBus.ts";
 import type { playbackMachine } from "../machines/playback.ts";
 import type { Command, Frame, Progress } from "../session/protocol.ts";
 import type { SessionPort } from "../session/port.ts";
+import { Motion } from "./motion.ts";
 import { Slowdown } from "./slowdown.ts";
 import { SentencePacer } from "./sentencePacer.ts";
 import type { PageStore } from "../app/store.ts";
 import type { ComparisonState, PlaybackState, ProduceByKey } from "../../ui/page.ts";
+import { prefersReducedMotion } from "../../ui/shared/hooks/useMotion.ts";
 
 /** The length of an ordinary frame, rounded up. */
 const FRAME_MS = 20;
@@ -60,8 +62,10 @@ export class Player {
   #needsFrame = false;
   #advancedAtMs = 0;
   #jumping = false;
-  /** Whether playback ends when the group in Manual mode has finished its step. */
-  #isSettling = false;
+  /** Whether the step that the worker is taking gets its motion. */
+  #awaitsMotion = false;
+  /** While a step's rounds play, the store has their views, and the worker's view waits here. */
+  #playing: { readonly motion: Motion; result: WorldView } | null = null;
   /** Whether the result of a pending command should be shown immediately. */
   #awaited = false;
   /** The drag's position and how long it has rested there; null once the exact state has been requested. */
@@ -84,7 +88,8 @@ export class Player {
 
   /** Whether the worker is idle and has reached the displayed time. */
   isSettled(): boolean {
-    return this.#port().idle() && Math.floor(this.#shownUs) <= this.#worldUs;
+    const isShown = this.#playing === null && Math.floor(this.#shownUs) <= this.#worldUs;
+    return isShown && this.#port().idle();
   }
 
   /** Playback that has not passed this time waits there; null lets it continue. */
@@ -92,9 +97,24 @@ export class Player {
     this.#stopAtUs = atUs ?? Infinity;
   }
 
-  /** Sends a command that may move the playhead. */
-  jump(command: Command): void {
-    if (command.kind === "open") this.#isSettling = false;
+  /** Whether a step's motion is playing, or is about to. */
+  get isInMotion(): boolean {
+    return this.#awaitsMotion || this.#playing !== null;
+  }
+
+  /** Goes straight to the result of a step. */
+  finishMotion(): void {
+    this.#awaitsMotion = false;
+    if (this.#playing === null) return;
+    this.#store.change({ world: this.#playing.result });
+    this.#playing = null;
+    this.#store.changePlayback({ isMoving: false, isActing: !this.#port().idle() });
+  }
+
+  /** Sends a command that may move the playhead. With `moves`, its rounds play before its result shows. */
+  jump(command: Command, moves = false): void {
+    this.finishMotion();
+    this.#awaitsMotion = moves && !prefersReducedMotion();
     this.#drag = null;
     this.#jumping = true;
     this.send(command);
@@ -111,15 +131,8 @@ export class Player {
 
   /** Takes a step in Manual mode. A step that is still playing finishes first, so the pace of clicks changes nothing. */
   actAndSettle(action: ActionBody | ProduceByKey): void {
-    this.jump({ kind: "act", action, whenIdle: this.#isSettling });
-    this.#playback.send({ type: "play" });
-    this.#isSettling = true;
-  }
-
-  /** Plays without stopping at the end of a step. */
-  playOn(): void {
-    this.#isSettling = false;
-    this.#playback.send({ type: "play" });
+    this.#playback.send({ type: "jump" });
+    this.jump({ kind: "act", action, settles: true }, true);
   }
 
   /** Moves the playhead during a drag. */
@@ -146,30 +159,32 @@ export class Player {
     this.#worldUs = frame.nowUs;
     if (this.#jumping || !this.#timeRuns()) this.#slowdown.jump(world.events);
     else this.#slowdown.watch(world.events, this.#wallMs);
-    const hasSettled = this.#isSettling && frame.isIdle === true && this.#port().idle();
-    const isAhead =
-      this.#worldUs > this.#shownUs && (this.#isSettling || frame.isIdle !== undefined);
-    if (this.#jumping || frame.halted || hasSettled || isAhead) this.#shownUs = this.#worldUs;
+    if (this.#jumping || frame.halted) this.#shownUs = this.#worldUs;
+    if (this.#playing !== null) this.#playing.result = world;
+    if (frame.rounds !== undefined && this.#awaitsMotion) {
+      this.#playing = { motion: new Motion(frame.rounds, world), result: world };
+      this.#store.changePlayback({ isMoving: true });
+    }
     if (this.#awaited) this.#pacer.interrupt();
     if (this.#port().idle()) {
       this.#jumping = false;
       this.#awaited = false;
+      this.#awaitsMotion = false;
       if (frame.exact) this.#drag = null;
-      if (this.#store.pending().playback.isActing && !this.#isSettling)
+      if (this.#store.pending().playback.isActing && this.#playing === null)
         this.#store.changePlayback({ isActing: false });
     }
     this.#noteComparison(frame);
     const { playback: shown } = this.#store.pending();
     const same = shown.endUs === frame.endUs && shown.seeking === null;
     this.#store.change({
-      world,
+      world: this.#playing?.motion.round.view ?? world,
       comparison,
       playback: same ? shown : { ...shown, endUs: frame.endUs, seeking: null },
     });
     if (frame.inPast !== this.#playback.getSnapshot().context.inPast) {
       this.#playback.send({ type: "positionChanged", inPast: frame.inPast });
     }
-    if (hasSettled) this.#playback.send({ type: "pause" });
     if (frame.halted && this.#timeRuns()) this.#playback.send({ type: "halt" });
   }
 
@@ -177,14 +192,19 @@ export class Player {
     this.#store.changePlayback({ seeking: { atUs, toUs } });
   }
 
-  /** Call once per animation frame. Returns whether it needs another one even if the store does not change. */
-  tick(wallMs: number): boolean {
+  /**
+   * Call once per animation frame. `derive` may change the store before it is shown. Returns whether it needs another
+   * frame even if the store does not change.
+   */
+  tick(wallMs: number, derive?: () => void): boolean {
     const gapMs = wallMs - (this.#wallMs || wallMs);
     // A paused page gets no frames, and the pause must not count as playback.
     const frameMs = this.#needsFrame ? gapMs : Math.min(gapMs, FRAME_MS);
     const passedMs = frameMs > FRAME_MAX_MS ? STALLED_FRAME_MS : frameMs;
     this.#wallMs = wallMs;
     this.#runTime(passedMs);
+    this.#playMotion(passedMs);
+    derive?.();
     this.#sendNext();
     if (this.#drag !== null) {
       // A slow frame must not look like a resting pointer.
@@ -192,7 +212,8 @@ export class Player {
       this.#drag = { ...this.#drag, restedMs };
     }
     this.#show();
-    this.#needsFrame = this.#timeRuns() || this.#drag !== null || this.#compared?.isFresh === false;
+    const isMoving = this.#timeRuns() || this.#playing !== null || this.#drag !== null;
+    this.#needsFrame = isMoving || this.#compared?.isFresh === false;
     return this.#needsFrame;
   }
 
@@ -205,20 +226,30 @@ export class Player {
   }
 
   #show(): void {
-    this.#updateSentence();
-    const frame = { runs: this.#timeRuns(), changes: this.#store.isChanged() };
+    const motion = this.#playing?.motion;
+    // A step's sentence appears with its result.
+    if (motion === undefined) this.#updateSentence();
+    const nowUs = motion?.nowUs ?? this.#shownUs;
+    const runs = this.#timeRuns() || motion?.round.hasTimers === false;
+    const frame = { runs, changes: this.#store.isChanged() };
     // While time is paused, listeners are called only when something has changed.
-    if (frame.runs || frame.changes || this.#shownUs !== this.#frames.nowUs()) {
-      this.#frames.emit(this.#shownUs, frame);
-    }
+    if (runs || frame.changes || nowUs !== this.#frames.nowUs()) this.#frames.emit(nowUs, frame);
     this.#store.flush();
+  }
+
+  #playMotion(passedMs: number): void {
+    if (this.#playing === null) return;
+    const { motion } = this.#playing;
+    if (!motion.advance(passedMs, this.#playback.getSnapshot().context.speed)) this.finishMotion();
+    else if (motion.round.view !== this.#store.pending().world)
+      this.#store.change({ world: motion.round.view });
   }
 
   #runTime(passedMs: number): void {
     const { world, playback: shown, lesson } = this.#store.pending();
     const runs = world !== null && this.#timeRuns();
     // Lessons set their own speeds.
-    const mayBeSlow = runs && shown.autoSlow && lesson === null && !this.#isSettling;
+    const mayBeSlow = runs && shown.autoSlow && lesson === null;
     const slowedBy = mayBeSlow ? this.#slowdown.cause(this.#shownUs, this.#wallMs) : null;
     if (slowedBy !== shown.slowedBy) this.#store.changePlayback({ slowedBy });
     if (!runs || this.#jumping) return;
@@ -247,11 +278,7 @@ export class Player {
     // This also applies after a pause, when the worker must still catch up with the displayed time.
     if (!this.#jumping && Math.floor(this.#shownUs) > this.#worldUs) {
       this.#advancedAtMs = this.#wallMs;
-      this.#port().send({
-        kind: "advance",
-        toUs: Math.floor(this.#shownUs),
-        ...(this.#isSettling && { untilIdle: true }),
-      });
+      this.#port().send({ kind: "advance", toUs: Math.floor(this.#shownUs) });
     }
   }
 
@@ -278,10 +305,7 @@ export class Player {
   }
 
   #publish(): void {
-    if (this.#isSettling && !this.#timeRuns()) {
-      this.#isSettling = false;
-      if (this.#port().idle()) this.#store.changePlayback({ isActing: false });
-    }
+    if (this.#timeRuns()) this.finishMotion();
     const mode = this.#playback.getSnapshot().value as PlaybackState["mode"];
     const { speed, inPast } = this.#playback.getSnapshot().context;
     const shown = this.#store.pending().playback;

@@ -117,6 +117,7 @@ export class Runner {
     const run = createOpenRun(id, loaded);
     const { opening, edited, lesson, live = null } = run;
     const { viewAtUs, presentation, shown, plays = false } = opening;
+    this.player.finishMotion();
     this.setShown(false);
     this.#live?.close();
     this.#live = null;
@@ -190,12 +191,11 @@ export class Runner {
 
   /** Call once per animation frame. Returns whether it needs another one. */
   tick(wallMs: number): boolean {
-    this.remote?.update();
     this.#explanations.update();
     this.#messages.update();
     const isLinkBehind = this.links.tick(wallMs);
     const isLessonWaiting = this.#run?.lessonPlayer?.tick(wallMs) ?? false;
-    return this.player.tick(wallMs) || isLessonWaiting || isLinkBehind;
+    return this.player.tick(wallMs, () => this.remote?.update()) || isLessonWaiting || isLinkBehind;
   }
 
   /** Discards a view that edited code has made impossible to render. Returns false if that cannot be the cause. */
@@ -221,16 +221,17 @@ export class Runner {
 
   #createRemote(run: OpenRun): Remote {
     const { store, record } = this.#host;
-    const jump = (command: Command): void => {
+    const jump = (command: Command, moves: boolean): void => {
       if (store.pending().selection !== null) this.selector.select(null, "replace");
       store.change({ toast: null });
       this.playback.send({ type: "jump" });
-      this.player.jump(command);
+      this.player.jump(command, moves);
     };
     return new Remote(run, {
       store,
       record,
       jump,
+      player: this.player,
       isIdle: () => (this.#live ?? this.#port).idle(),
     });
   }

@@ -71,7 +71,7 @@ function forward(
   const action = { kind: "deliverInbox", raftGroup: followed.partition } as const;
   return {
     label: "Deliver this round",
-    target: { kind: "act", action, whenIdle: true, settles: true },
+    target: { kind: "act", action, settles: true },
   };
 }
 

@@ -111,7 +111,8 @@ function playByHand(seed: number): string[] {
       kinds.push(decision?.kind ?? state);
     }
     // Some steps are cut short, so that the next one finds messages on their way.
-    finish(playhead.settle(replay.nowUs + pick([30_000, Infinity, Infinity])));
+    const isCutShort = pick([true, false, false]);
+    finish(isCutShort ? playhead.advance(replay.nowUs + 30_000) : playhead.settle());
     const after = replay.view();
     expect(after.safety.violation, `seed ${seed}`).toBeNull();
     for (const { id, name, term, process } of Object.values(after.nodes)) {

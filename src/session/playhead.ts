@@ -1,5 +1,5 @@
 import { isEqual } from "@chronik/core/base";
-import type { Action } from "@chronik/core/sim";
+import type { Run } from "@chronik/core/sim";
 import type {
   Explanation,
   Inspected,
@@ -14,10 +14,10 @@ import type { CreateWorld } from "./createWorld.ts";
 import { LEFT_OUT } from "./deltaView.ts";
 import type { ExactKeyframe, ExactKind, Picture } from "./keyframes.ts";
 import { ReplayCache } from "./replayCache.ts";
-import type { ActionRole } from "../share/script.ts";
 import type { Notice } from "./protocol.ts";
 import { Replay } from "./replay.ts";
 import type { Explain } from "./replay.ts";
+import type { Roles } from "./scriptedRun.ts";
 import type { Trail } from "./trail.ts";
 
 /** Work that can be interrupted after each step. */
@@ -35,6 +35,8 @@ interface Details {
   readonly lookedAt: LookedAt;
 }
 
+const NO_DETAILS: Details = { inspected: null, lookedAt: { disk: null, partition: null } };
+
 /** Scrubbing shows the exact state if it takes at most this many events to simulate. */
 const SCRUB_EVENTS_MAX = 400;
 /** A replay keeps exact keyframes before this many of its last actions. */
@@ -50,8 +52,7 @@ const REPLAY_AFTER_US = 10_000_000;
  */
 export class Playhead {
   readonly replays = new ReplayCache();
-  /** The actions that come from a script. */
-  readonly roles = new WeakMap<Action, ActionRole>();
+  readonly roles: Roles = new WeakMap();
   readonly #branches: Branches;
   readonly #narration: Narration;
   readonly #createWorld: CreateWorld;
@@ -74,7 +75,7 @@ export class Playhead {
   #compared: Replay | null = null;
   /** The partition whose Raft group new worlds follow. */
   followed: string | null = null;
-  #details: Details = { inspected: null, lookedAt: { disk: null, partition: null } };
+  #details = NO_DETAILS;
   /** The outcome of the last command. It is cleared once a frame has reported it. */
   notice: Notice | null = null;
 
@@ -122,6 +123,12 @@ export class Playhead {
 
   /** Discards all worlds and creates one at time 0. */
   open(): Replay {
+    this.clear();
+    this.replay = this.#startReplay(this.#branches.current);
+    return this.replay;
+  }
+
+  clear(): void {
     this.replays.clear();
     this.#shown = null;
     this.#ahead = null;
@@ -129,8 +136,6 @@ export class Playhead {
     this.replay = null;
     this.#compared = null;
     this.progress = null;
-    this.replay = this.#startReplay(this.#branches.current);
-    return this.replay;
   }
 
   /** Abandons an unfinished seek, so that the playhead stays at the displayed time. */
@@ -174,6 +179,15 @@ export class Playhead {
     const known = keyframes.exact(run.actions, toUs);
     const keyframe = known.find(({ details }) => isEqual(details, this.#details)) ?? known[0];
     if (keyframe === undefined) return yield* this.seek(toUs);
+    this.#showAhead(keyframe);
+  }
+
+  /** Shows the end of the branch as another world has simulated it, without any selected details. */
+  showEnd(picture: Picture): void {
+    this.#showAhead({ picture, actions: this.#branches.current.run.actions, details: NO_DETAILS });
+  }
+
+  #showAhead(keyframe: ExactKeyframe): void {
     this.replay = null;
     this.#ahead = keyframe;
     this.#shown = keyframe.picture;
@@ -209,21 +223,16 @@ export class Playhead {
     if (limitUs > replay.nowUs) yield* this.run(replay, limitUs);
   }
 
-  /** Advances until the group in Manual mode rests, or up to `toUs`. A wait for metadata shows nothing, so it is skipped. */
-  *settle(toUs = Infinity): Generator<undefined, boolean> {
+  /** Advances until the group in Manual mode rests, and calls `watch` after every event. */
+  *settle(watch?: () => void): Steps {
     const replay = yield* this.ensureReplay();
     // The action was rejected, or a live cluster has taken it.
-    if (this.inPast) return true;
-    for (let { activity } = replay; activity !== "idle"; { activity } = replay) {
-      const limitUs = activity === "busy" ? toUs : Infinity;
-      if (replay.nowUs >= limitUs) return false;
-      yield* this.run(
-        replay,
-        Math.min(replay.nextAtUs(this.#branches.current.run.actions)!, limitUs),
-      );
+    if (this.inPast) return;
+    while (replay.activity !== "idle") {
+      watch?.();
+      yield* this.run(replay, replay.nextAtUs(this.#branches.current.run.actions)!);
       yield;
     }
-    return true;
   }
 
   /** The other branch's view at the displayed time, or at its end if that is earlier. */
@@ -332,17 +341,24 @@ export class Playhead {
     });
   }
 
-  #startReplay(branch: Branch): Replay {
+  /** A world at time 0 that the playhead does not keep. */
+  createReplay(run: Run, { inspected, lookedAt } = NO_DETAILS): Replay {
+    const { followed, roles } = this;
     const replay = new Replay(
-      branch.run,
+      run,
       this.#known,
       this.#narration,
       this.#createWorld,
-      this.followed,
-      this.roles,
+      followed,
+      roles,
     );
-    replay.inspect(this.#details.inspected);
-    replay.lookAt(this.#details.lookedAt);
+    replay.inspect(inspected);
+    replay.lookAt(lookedAt);
+    return replay;
+  }
+
+  #startReplay(branch: Branch): Replay {
+    const replay = this.createReplay(branch.run, this.#details);
     this.#use(replay);
     return replay;
   }

@@ -14,6 +14,7 @@ import type { Attempt } from "../lessons/play/referee.ts";
 import type { RunPoint } from "../lessons/play/rehearsal.ts";
 import type { ScriptedAction } from "../share/script.ts";
 import type { WorldPatch } from "./patch.ts";
+import type { Round } from "./rounds.ts";
 
 /** A request from the page to the session. The session responds with a frame. */
 export type Command =
@@ -29,11 +30,13 @@ export type Command =
       readonly script?: readonly ScriptedAction[];
     }
   /** Moves to a chapter's slide, discarding whatever the user did. */
-  | ({ readonly kind: "reach"; readonly script: readonly ScriptedAction[] } & RunPoint)
+  | ({ readonly kind: "reach" } & SlidePoint)
+  /** Simulates these slides while there is no other command, so that reaching them takes no time. */
+  | { readonly kind: "prepare"; readonly slides: readonly SlidePoint[] }
   /** Replays the run for a partition's Raft group, or with null for the metadata group. */
   | { readonly kind: "follow"; readonly partition: string | null }
-  /** Simulates up to `toUs`, or as far as one time slice allows. `untilIdle` stops where a group in Manual mode rests. */
-  | { readonly kind: "advance"; readonly toUs: number; readonly untilIdle?: boolean }
+  /** Simulates up to `toUs`, or as far as one time slice allows. */
+  | { readonly kind: "advance"; readonly toUs: number }
   /** Jumps to a time. A newer jump replaces a pending one. */
   | { readonly kind: "seek"; readonly toUs: number }
   /** Jumps during a drag, immediately showing the nearest keyframe. */
@@ -54,12 +57,11 @@ export type Command =
   | { readonly kind: "compare"; readonly name: string | null }
   /** Exports the run up to the playhead. The file is sent before the frame. */
   | { readonly kind: "export"; readonly what: RecordingKind }
-  /** Acts at the playhead; in the past this forks the run. `whenIdle` first finishes the previous step of Manual mode. */
+  /** Acts at the playhead; in the past this forks the run. */
   | {
       readonly kind: "act";
       readonly action: ActionBody | ProduceByKey;
-      readonly whenIdle?: boolean;
-      /** Finishes this step too before the frame is sent. */
+      /** Takes it as a step of Manual mode, from one rest of the group to the next. */
       readonly settles?: boolean;
     }
   /** Describes a message in the next frame. With `previews`, one in flight is delivered in a copy of the world. */
@@ -88,6 +90,12 @@ export type Command =
       /** Restores what the user had done there. */
       readonly own?: OwnRun | null;
     };
+
+export interface SlidePoint extends RunPoint {
+  readonly script: readonly ScriptedAction[];
+  /** For a step's result, the time of its question. */
+  readonly movesFromUs?: number;
+}
 
 /**
  * "event" steps to the next entry in the event list; "moment" steps to the next time at which anything
@@ -147,8 +155,13 @@ export interface Frame {
   readonly explanation?: Explanation | undefined;
   /** The response to a "describe" command; null if there is no such message. */
   readonly message?: MessageView | null | undefined;
-  /** Set if an "advance" command has stopped because the group rests. */
-  readonly isIdle?: boolean | undefined;
+  /** The motion of the step that has led to this frame. */
+  readonly rounds?: readonly RoundFrame[];
+}
+
+export interface RoundFrame extends Omit<Round, "view"> {
+  /** Applies to the previous round's view, or for the first round to the frame's. */
+  readonly patch: WorldPatch;
 }
 
 /** "off" ends the comparison. */

@@ -1,5 +1,13 @@
 import { CauseLog } from "@chronik/core/sim";
-import type { Action, ActionBody, ActionResult, Run, World, WorldEvent } from "@chronik/core/sim";
+import type {
+  Action,
+  ActionBody,
+  ActionResult,
+  Flight,
+  Run,
+  World,
+  WorldEvent,
+} from "@chronik/core/sim";
 import { groupActivity } from "@chronik/core/view";
 import { Projector } from "@chronik/core/view/parts";
 import type {
@@ -110,6 +118,16 @@ export class Replay {
 
   get isManual(): boolean {
     return this.#world.manualGroups.size > 0;
+  }
+
+  /** Whether Manual mode holds a message on arrival, which it does not while it delivers until quiet. */
+  get holdsMessages(): boolean {
+    const last = this.#appliedActions.at(-1);
+    return this.isManual && !(last?.kind === "deliverInbox" && last.untilQuiet);
+  }
+
+  flights(): readonly Flight[] {
+    return this.#world.flights();
   }
 
   get halted(): boolean {

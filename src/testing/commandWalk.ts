@@ -46,7 +46,7 @@ export class CommandWalk {
       player: {
         send: (command) => void this.#sent.push(command),
         actAndSettle: (action) => void this.#sent.push({ kind: "act", action }),
-        playOn: ignore,
+        finishMotion: ignore,
         jump: ignore,
         scrub: ignore,
         endScrub: ignore,

@@ -4,6 +4,10 @@ export interface FlightProgress {
   readonly fraction: number;
   readonly lost: boolean;
 }
+
+/** Where on its way a message waits for its delivery in Manual mode. */
+export const INBOX_FRACTION = 0.65;
+
 interface Flight {
   readonly sentAtUs: number;
   readonly arrivesAtUs: number;

@@ -10,12 +10,14 @@ import { Announcer } from "./Announcer.tsx";
 import { Cluster } from "./Cluster.tsx";
 import { Subject } from "./Subject.tsx";
 import { showsBoard, useTab } from "./tools/tabs.ts";
+import { useFinishedMotion } from "./useFinishedMotion.ts";
 import { Tools } from "./tools/Tools.tsx";
 import { ToolsButton } from "./tools/ToolsButton.tsx";
 import { WhyActions } from "./why/WhyActions.tsx";
 
 /** The Lab: a headline, the ring or the tools, and actions, beside the board or a selection. lab.css arranges them. */
 export function Lab(): ReactNode {
+  useFinishedMotion();
   const isWhy = useView(({ selection }) => selection?.kind === "why");
   const hasBoard = useView(showsBoard);
   const isFollowing = useView(({ followed }) => followed !== null);

@@ -49,7 +49,12 @@ export function useMedia(query: string): boolean {
   );
 }
 
+const REDUCED_MOTION = "(prefers-reduced-motion: reduce)";
+
+export const prefersReducedMotion = (): boolean =>
+  typeof matchMedia !== "undefined" && mediaList(REDUCED_MOTION).matches;
+
 /** With reduced motion, a count at each receiver replaces the animated messages. */
 export function useReducedMotion(): boolean {
-  return useMedia("(prefers-reduced-motion: reduce)");
+  return useMedia(REDUCED_MOTION);
 }

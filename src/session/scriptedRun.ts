@@ -1,0 +1,37 @@
+/** A world recognizes actions by identity, which a message from the page does not preserve. */
+import { isEqual } from "@chronik/core/base";
+import type { Action, Run } from "@chronik/core/sim";
+import type { ActionRole, ScriptedAction } from "../share/script.ts";
+import type { SlidePoint } from "./protocol.ts";
+
+/** The actions that come from a script. */
+export type Roles = WeakMap<Action, ActionRole>;
+
+/** A slide's run, built from the objects of a known run wherever they are equal. */
+export function adopt({ run, script }: SlidePoint, known: Run | null, roles: Roles): Run {
+  const isSameCluster = run.seed === known?.seed && isEqual(run.options, known.options);
+  const adopted = isSameCluster
+    ? { ...known, actions: withIdentities(run.actions, known.actions) }
+    : run;
+  assignRoles(adopted.actions, script, roles);
+  return adopted;
+}
+
+export const withIdentities = (
+  actions: readonly Action[],
+  known: readonly Action[],
+): readonly Action[] =>
+  actions.map((action, at) => (isEqual(action, known[at]) ? known[at]! : action));
+
+export function assignRoles(
+  actions: readonly Action[],
+  script: readonly ScriptedAction[],
+  roles: Roles,
+): void {
+  for (const [at, { action, role }] of script.entries()) {
+    // A fork before the initial topics keeps them, at later positions.
+    const candidates = actions.slice(at, action.kind === "createTopic" ? undefined : at + 1);
+    const known = candidates.find((one) => isEqual(action, one));
+    if (known !== undefined) roles.set(known, role);
+  }
+}
