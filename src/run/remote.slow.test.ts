@@ -30,8 +30,12 @@ function settle(): void {
   frames(2);
 }
 
+/** Back is pressed without a pause, and Forward once the previous press has shown its slide. */
 function press(move: StageMove, times = 1): void {
-  for (let count = 0; count < times; count++) app.dispatch({ kind: "stage", move });
+  for (let count = 0; count < times; count++) {
+    app.dispatch({ kind: "stage", move });
+    if (move === "forward") settle();
+  }
   settle();
 }
 
@@ -51,7 +55,7 @@ test("asks before a step, and leaves the headline to the run after it", async ()
   await start("?chapter=election");
   expect(state().stage).toMatchObject({
     question: expect.stringContaining("?"),
-    forwardLabel: "Time out n1",
+    forwardLabel: "Let the timers run",
     canGoBack: false,
   });
   const asked = shown();
@@ -61,8 +65,8 @@ test("asks before a step, and leaves the headline to the run after it", async ()
   expect(shown()).toEqual(asked);
 });
 
-test("loses no quick press across chapters, and each step equals its URL", async () => {
-  await start("?chapter=election&step=4&projector=1");
+test("loses no quick press of Back across chapters, and each step equals its URL", async () => {
+  await start("?chapter=election&step=5&projector=1");
   const first = shown();
   press("forward", 7);
   expect(search()).toBe("?projector=1&chapter=replication&step=2-result");
@@ -73,6 +77,69 @@ test("loses no quick press across chapters, and each step equals its URL", async
   expect(shown()).toEqual(first);
   await travel(-7);
   expect(shown()).toEqual(last);
+});
+
+/** Presses Forward, and plays part of the first round. */
+function startMotion(): void {
+  app.dispatch({ kind: "stage", move: "forward" });
+  frames(10);
+  expect(state().playback.isMoving).toBe(true);
+}
+
+test("keeps the question during a step's rounds, which take 0.7 s each", async () => {
+  await start("?chapter=election&step=4");
+  const [question, , sentence] = shown();
+  startMotion();
+  const votes = new Map<string, number>();
+  while (state().playback.isMoving) {
+    expect([state().stage, state().sentence?.what]).toEqual([question, sentence]);
+    const vote = state().world!.nodes["n4"]!.votedFor!;
+    votes.set(vote, (votes.get(vote) ?? 0) + 16);
+    frame();
+  }
+  expect([...votes.keys()]).toEqual(["n1", "n2"]);
+  expect(votes.get("n2")! / 100).toBeCloseTo(7, 0);
+  expect(state().stage?.question).toBeNull();
+  expect(state().sentence).toBe(state().world?.sentence);
+});
+
+test("finishes a motion on Forward, and returns to its question on Back", async () => {
+  await start("?chapter=election&step=4");
+  const asked = shown();
+  press("forward");
+  const result = shown();
+  press("back");
+  startMotion();
+  app.dispatch({ kind: "stage", move: "forward" });
+  frames(2);
+  expect(shown()).toEqual(result);
+  press("back");
+  startMotion();
+  press("back");
+  expect(shown()).toEqual(asked);
+});
+
+test("never skips a question, however quickly Forward is pressed", async () => {
+  await start("?chapter=election&step=4");
+  for (const step of ["4-result", "5"]) {
+    for (let count = 0; count < 5; count++) app.dispatch({ kind: "stage", move: "forward" });
+    frames(2);
+    expect(state().playback.isActing).toBe(false);
+    expect(new URLSearchParams(search()).get("step")).toBe(step);
+  }
+});
+
+test("plays a step of the Lab's Manual mode, and finishes it before the next one", async () => {
+  await start("?scenario=paper-manual");
+  app.dispatch({ kind: "act", action: { kind: "timeOut", node: 2 } });
+  frames(10);
+  expect(state().playback.isMoving).toBe(true);
+  act({ kind: "deliverInbox", raftGroup: "orders-0", untilQuiet: true });
+  const hurried = shown();
+  await start("?scenario=paper-manual");
+  act({ kind: "timeOut", node: 2 });
+  act({ kind: "deliverInbox", raftGroup: "orders-0", untilQuiet: true });
+  expect(shown()).toEqual(hurried);
 });
 
 test("withdraws its texts off the script, and Back leads to them again after a reload", async () => {

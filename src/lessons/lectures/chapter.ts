@@ -11,6 +11,8 @@ import type { RunPoint } from "../play/rehearsal.ts";
 /** A lesson's step without answers or narration: the class predicts aloud, and the headline states the outcome. */
 export interface ChapterStep
   extends Pick<Step, "script" | "question">, Required<Pick<Step, "act" | "checks">> {
+  /** The seed of the run that `script` starts, for a step that depends on random timeouts. */
+  readonly seed?: number;
   /** The line below the question. */
   readonly situation: string;
   /** Claims that prove the situation. */
@@ -51,7 +53,9 @@ export function slidesOf(chapter: ChapterTitle, steps: Chapter): readonly Slide[
   let point: ScriptedPoint;
   return steps.flatMap((step, index) => {
     const { script = "", act } = step;
-    const question = /^\s*cluster\b/.test(script) ? start(script) : extend(point, script, "setup");
+    const question = /^\s*cluster\b/.test(script)
+      ? start(script, step.seed)
+      : extend(point, script, "setup");
     point = extend(question, act.script, "step");
     return (["question", "result"] as const).map((at) => ({
       ...(at === "question" ? question : point),
@@ -63,10 +67,10 @@ export function slidesOf(chapter: ChapterTitle, steps: Chapter): readonly Slide[
   });
 }
 
-function start(text: string): ScriptedPoint {
+function start(text: string, seed = SEED_DEFAULT): ScriptedPoint {
   const { run, endsAtUs } = scriptedRun(text);
   return {
-    run: { ...run, seed: SEED_DEFAULT, options: pageOptions(run.options) },
+    run: { ...run, seed, options: pageOptions(run.options) },
     atUs: endsAtUs,
     script: run.actions.map((action) => ({ action, role: "setup" })),
   };

@@ -28,9 +28,11 @@ test.each(LECTURE_CHAPTERS)("$name draws the evidence for its texts", (chapter) 
   page.ask({ kind: "open", run: slides[0]!.run, viewAtUs: 0, followed: "orders-0" });
   const untrue = slides.flatMap((slide) => {
     const visible = slide.at === "ending" ? [] : (slide.step.visible?.[slide.at] ?? []);
-    return auditSlide(stageAt(slide, page), { kind: "log" }, visible).flatMap(({ text, isTrue }) =>
-      isTrue ? [] : `${slide.name}: ${text}`,
-    );
+    return auditSlide(
+      stageAt(slide, page),
+      { kind: "isOnRing" in chapter ? "cluster" : "log" },
+      visible,
+    ).flatMap(({ text, isTrue }) => (isTrue ? [] : `${slide.name}: ${text}`));
   });
   expect(untrue).toEqual([]);
 });

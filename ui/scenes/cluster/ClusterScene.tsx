@@ -17,6 +17,7 @@ import {
   raceOf,
   removalOf,
   tenths,
+  withoutStaleLeaders,
 } from "./group.ts";
 import type { Member, Race } from "./group.ts";
 import { Heading } from "./Heading.tsx";
@@ -27,6 +28,7 @@ import { deposerOf, sentVoteOf } from "./memberWords.ts";
 import type { Situation } from "./memberWords.ts";
 import { Messages } from "./Messages.tsx";
 import { HealableCuts, LabeledCuts, Links } from "./Network.tsx";
+import { RingRound } from "./RingRound.tsx";
 import type { ClusterDetail, ClusterSpec } from "./spec.ts";
 import {
   copyTallies,
@@ -63,11 +65,12 @@ export function ClusterScene({
   const isRecorded = useView(isRecording);
   const phase = useView(({ lesson }) => lesson?.phase);
   const plays = useView(isPlaying);
+  const isCommitted = useView(({ world }) => world?.summary.commit === world?.summary.lastIndex);
   const members = nodes === undefined ? [] : membersOf({ nodes, logs });
   const group = raft?.followed ?? null;
   if (raft === undefined || network === undefined) return null;
 
-  const hasDisks = group !== null;
+  const hasDisks = group !== null && spec.group !== undefined;
   const layout = clusterLayout(box, {
     nodeCount: members.length,
     hasDisks,
@@ -75,7 +78,11 @@ export function ClusterScene({
   });
   const old = before === null ? [] : membersOf(before);
   const nowUs = store.getState().world?.nowUs ?? 0;
-  const ballots = show.includes("votes") ? ballotsOf(members, old) : [];
+  const isManual = group?.isManual === true;
+  // Manual mode has no earlier state, so an election is news until its leader commits or its term has passed.
+  const current = isManual ? withoutStaleLeaders(members) : members;
+  const isElectionOld = isManual && isCommitted;
+  const ballots = show.includes("votes") ? ballotsOf(current, isElectionOld ? current : old) : [];
   // An exercise needs the running timers.
   const race = show.includes("timers")
     ? raceOf(members, phase === "exercise" ? [] : old, nowUs)
@@ -91,7 +98,7 @@ export function ClusterScene({
     logs,
     removal,
     // Raft's own settings are explained in Raft's terms.
-    isController: !hasDisks && hasTopics && !show.includes("pre-vote"),
+    isController: group === null && hasTopics && !show.includes("pre-vote"),
   };
   const then = show.includes("overlap") && !isAnswerHidden ? earlier[0]?.world : undefined;
   const majorities = then === undefined ? [] : overlapTallies(membersOf(then), members);
@@ -130,12 +137,12 @@ export function ClusterScene({
       );
   const ends = Object.fromEntries([
     ...names.map((name, at): [string, End] => [name, layout.seats[at]!]),
-    ...(group === null ? [] : [["c1", client] as [string, End]]),
+    ...(hasDisks ? [["c1", client] as [string, End]] : []),
   ]);
-  return (
+  const drawing = (
     <Drawing label="Nodes and messages">
       <Heading
-        members={members}
+        members={current}
         situation={situation}
         settings={
           isAnswerHidden && show.includes("members")
@@ -162,7 +169,7 @@ export function ClusterScene({
           showsTimer={show.includes("timers") && race.winners.length === 0}
         />
       ))}
-      {group === null ? null : (
+      {!hasDisks ? null : (
         <Client
           partition={group.partition}
           at={client}
@@ -172,13 +179,22 @@ export function ClusterScene({
         />
       )}
       <Cards panel={layout.panel} race={race} roundTripUs={roundTripUs} tallies={tallies} />
-      <Messages
-        members={members}
-        group={group?.group ?? undefined}
-        ends={ends}
-        isOnlyNamed={before !== null && !plays}
-      />
+      {isManual ? null : (
+        <Messages
+          members={members}
+          group={group?.group ?? undefined}
+          ends={ends}
+          isOnlyNamed={before !== null && !plays}
+        />
+      )}
     </Drawing>
+  );
+  if (!isManual) return drawing;
+  return (
+    <div>
+      {drawing}
+      <RingRound layout={layout} names={names} />
+    </div>
   );
 }
 

@@ -19,6 +19,7 @@ import type { LogInput } from "./facts.ts";
 import { columnsMax, isNarrow, logLayout } from "./layout.ts";
 import { Cuts, FocusOutline, Head, Positions } from "./LogGuides.tsx";
 import { LogMessages } from "./LogMessages.tsx";
+import { LogRound } from "./LogRound.tsx";
 import { NodeRow } from "./NodeRow.tsx";
 import { logPicture } from "./picture.ts";
 import type { LogPicture } from "./picture.ts";
@@ -143,6 +144,7 @@ function Logs(props: Omit<LogInput, "world"> & Pick<RowParts, "onPick">): ReactN
         {asksFor(spec, "client") ? <ClientRow {...parts} /> : null}
       </Drawing>
       {asksFor(spec, "messages") ? <LogMessages {...parts} /> : null}
+      {isLab ? <LogRound {...parts} /> : null}
     </div>
   );
 }

@@ -1,6 +1,6 @@
 /** The chapters of the two lectures on the Raft paper, in order. Their names appear in URLs, so they must never change. */
 export const LECTURE_CHAPTERS = [
-  { name: "election", title: "§5.2 Leader election" },
+  { name: "election", title: "§5.2 Leader election", isOnRing: true },
   { name: "replication", title: "§5.3 Log replication" },
   { name: "safety", title: "§5.4 Safety" },
   { name: "membership", title: "§6 Membership changes" },

@@ -20,6 +20,7 @@ import { StageBar } from "./StageBar.tsx";
 import "./stage.css";
 
 const TABLE = { spec: { kind: "log" }, before: null, earlier: [] } as const;
+const RING = { ...TABLE, spec: { kind: "cluster" } } as const;
 
 /** The selections that have a layout for large type. */
 const LARGE = new Set(["message", "why", "ready", "disk", "partition", "group", "transaction"]);
@@ -28,12 +29,10 @@ const LARGE = new Set(["message", "why", "ready", "disk", "partition", "group", 
 export function Stage(): ReactNode {
   useStageKeys();
   const isBusy = useView(({ stage, playback }) => stage == null || playback.isActing === true);
+  const isMoving = useView(({ playback }) => playback.isMoving === true);
   const isAsking = useView(({ stage }) => stage?.question != null);
   const ending = useView(endingOf);
-  const kind = useView(
-    ({ selection, world }) =>
-      selection?.kind ?? (world === null || world.raft.followed?.isManual ? "log" : "board"),
-  );
+  const kind = useView(pictureOf);
   return (
     <main className="stage-screen" aria-busy={isBusy}>
       <Words hasLegend={kind === "log" && ending === null} />
@@ -42,6 +41,8 @@ export function Stage(): ReactNode {
           <EndingSlide {...ending} />
         ) : kind === "log" ? (
           <Scene {...TABLE} isAnswerHidden={isAsking} />
+        ) : kind === "ring" ? (
+          <Scene {...RING} isAnswerHidden={isAsking} />
         ) : LARGE.has(kind) ? (
           <Subject />
         ) : (
@@ -50,10 +51,18 @@ export function Stage(): ReactNode {
       </div>
       <StageBar />
       {kind === "events" ? null : <HiddenEvents />}
-      {isBusy ? <p className="loading-note">Loading…</p> : null}
+      {isBusy && !isMoving ? <p className="loading-note">Loading…</p> : null}
       <BlankScreen />
     </main>
   );
+}
+
+function pictureOf({ selection, world, stage }: PageState): string {
+  if (selection !== null) return selection.kind;
+  if (world !== null && !world.raft.followed?.isManual) return "board";
+  // The ring has no logs, so a teacher's record needs the table.
+  const isOnRing = stage?.chapter != null && "isOnRing" in stage.chapter;
+  return isOnRing && world?.sent.length === 0 ? "ring" : "log";
 }
 
 const endingOf = ({ stage, selection }: PageState): Ending | null =>

@@ -1,0 +1,54 @@
+import type { FlightView } from "@chronik/core/view";
+import { greatest, groups } from "d3-array";
+import type { ReactNode } from "react";
+import { useView } from "../../pageContext.ts";
+import { useList } from "../../shared/hooks/useList.ts";
+import { messageTexts } from "../log/messages.ts";
+import { INBOX_FRACTION } from "../marks/flightProgress.ts";
+import { distinctFlights, RoundMessage } from "../marks/RoundMessage.tsx";
+import { useSceneBox } from "../sceneBox.ts";
+import type { RingLayout } from "./clusterLayout.ts";
+import { degreesOf, distance, laneOf, routeOf } from "./lanes.ts";
+import type { Lane } from "./lanes.ts";
+import { useWalls } from "./Network.tsx";
+
+interface RingRoundProps {
+  readonly layout: RingLayout;
+  readonly names: readonly string[];
+}
+
+/** The messages of a group in Manual mode: those that travel in a round, and those that wait on their links. */
+export function RingRound({ layout, names }: RingRoundProps): ReactNode {
+  const { small } = useSceneBox();
+  const cuts = useWalls(layout, names, 2.2 * small);
+  const group = useView(({ world }) => world?.raft.followed?.group);
+  const flights = useList(({ world, playback }) =>
+    distinctFlights(
+      (world?.flights ?? []).filter(
+        (one) => one.group === group && (playback.isMoving || one.heldAtUs !== null),
+      ),
+    ),
+  );
+  const laneFor = ({ from, to }: FlightView): Lane =>
+    laneOf(layout.seats[names.indexOf(from)]!, layout.seats[names.indexOf(to)]!, 4, 1.3 * small);
+  // One message of each kind is named, on the link with the most room.
+  const named = groups(flights, (one) => `${messageTexts(one)[0]} ${one.lostAtUs}`).map(
+    ([, alike]) => greatest(alike, (one) => distance(...laneFor(one))),
+  );
+  return flights.map((flight) => {
+    const walls = cuts
+      .filter(({ nodes }) => nodes.includes(flight.from) !== nodes.includes(flight.to))
+      .map(({ wall }) => wall);
+    const route = routeOf(laneFor(flight), walls);
+    return (
+      <RoundMessage
+        key={flight.id}
+        flight={flight}
+        route={flight.heldAtUs === null ? route : () => route(INBOX_FRACTION)}
+        texts={named.includes(flight) ? messageTexts(flight) : []}
+        textWidth={9 * small}
+        degrees={degreesOf(laneFor(flight))}
+      />
+    );
+  });
+}
