@@ -26,7 +26,7 @@ const VERDICT =
   /would|differs|must reach|not committed|rejected|refused|replaced|granted|voted for/i;
 
 for (const [lecture, stepCounts] of [
-  ["Lecture 1", { election: 5, replication: 8, safety: 6 }],
+  ["Lecture 1", { election: 6, replication: 8, safety: 6 }],
   ["Lecture 2", { membership: 9, compaction: 5, clients: 6 }],
 ] as const) {
   test(`presents ${lecture} with Page Down and Page Up alone`, async ({ cluster, page }) => {
@@ -71,3 +71,37 @@ for (const [lecture, stepCounts] of [
     await expect(headline(page)).toHaveText(first);
   });
 }
+
+test.describe("with motion", () => {
+  test.use({ contextOptions: { reducedMotion: "no-preference" } });
+
+  /** The vertical positions of a moving message on every frame, until it arrives. */
+  const pathOf = (page: Page, name: string): Promise<number[]> =>
+    page.evaluate(async (label) => {
+      const path: number[] = [];
+      for (;;) {
+        await new Promise(requestAnimationFrame);
+        const message = document.querySelector(`[data-moving] > [aria-label*="${label}"]`);
+        if (message !== null) path.push(message.getBoundingClientRect().y);
+        else if (path.length > 0) return path;
+      }
+    }, name);
+
+  for (const [picture, place, name] of [
+    ["ring", "election&step=2", "from n3 to n1"],
+    ["table", "replication&step=3", "from n3 to n1"],
+  ] as const) {
+    test(`moves a response up to n1 in the ${picture}, and then shows the result`, async ({
+      page,
+    }) => {
+      await page.goto(`/?chapter=${place}&projector=1`);
+      await shown(page);
+      const [path] = await Promise.all([pathOf(page, name), page.keyboard.press("PageDown")]);
+      expect(path).toEqual(path.toSorted((one, other) => other - one));
+      expect(path[0]! - path.at(-1)!).toBeGreaterThan(40);
+      await shown(page);
+      await expect(headline(page)).toHaveText(/\.$/);
+      await expect(page.locator(".round-message[data-moving]")).toHaveCount(0);
+    });
+  }
+});

@@ -65,6 +65,7 @@ export function ClusterScene({
   const isRecorded = useView(isRecording);
   const phase = useView(({ lesson }) => lesson?.phase);
   const plays = useView(isPlaying);
+  const isMoving = useView(({ playback }) => playback.isMoving === true);
   const isCommitted = useView(({ world }) => world?.summary.commit === world?.summary.lastIndex);
   const members = nodes === undefined ? [] : membersOf({ nodes, logs });
   const group = raft?.followed ?? null;
@@ -89,8 +90,10 @@ export function ClusterScene({
     : NO_RACE;
   const removal = removalOf(members, logs);
 
+  // Below a question, the nodes show their timers instead of their earlier votes.
+  const isVoting = isMoving && members.every(({ timer }) => timer === null);
   const situation: Situation = {
-    ballots,
+    ballots: isManual && isAnswerHidden && !isVoting ? [] : ballots,
     race,
     rejections: raft.rejections,
     deposed: raft.deposed,
@@ -143,7 +146,7 @@ export function ClusterScene({
     <Drawing label="Nodes and messages">
       <Heading
         members={current}
-        situation={situation}
+        situation={{ ...situation, ballots }}
         settings={
           isAnswerHidden && show.includes("members")
             ? []
