@@ -3,27 +3,25 @@ import { HiddenEvents } from "../../controls/time/Events.tsx";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
-import { Ring } from "../../scenes/cluster/Ring.tsx";
 import { Legend } from "../../scenes/log/LabDetails.tsx";
-import { Scene, wallScale } from "../../scenes/Scene.tsx";
+import { Scene } from "../../scenes/Scene.tsx";
 import { plainText } from "../../shared/glyph/Rich.tsx";
-import { useSize } from "../../shared/hooks/useSize.ts";
 import { openingText } from "../../shared/openingText.ts";
 import { Subject } from "../lab/Subject.tsx";
-import { useTab } from "../lab/tools/tabs.ts";
-import { Tools } from "../lab/tools/Tools.tsx";
 import type { Ending } from "../lesson/projector/stage.ts";
 import { useStageKeys } from "../lesson/projector/useStageKeys.ts";
 import { BlankScreen } from "./BlankScreen.tsx";
 import { EndingSlide } from "./EndingSlide.tsx";
+import { Enlarged } from "./Enlarged.tsx";
 import { StageBar } from "./StageBar.tsx";
 import "./stage.css";
+import "./stageTools.css";
 
 const TABLE = { spec: { kind: "log" }, before: null, earlier: [] } as const;
 const RING = { ...TABLE, spec: { kind: "cluster" } } as const;
 
 /** The selections that have a layout for large type. */
-const LARGE = new Set(["message", "why", "ready", "disk", "partition", "group", "transaction"]);
+const LARGE = new Set(["message", "ready", "disk", "partition", "group", "transaction"]);
 
 /** The Lab on a projector: a headline, the table or a selection, and the buttons of a lecture. */
 export function Stage(): ReactNode {
@@ -110,34 +108,4 @@ function wordsOf(state: PageState): {
   if (sentence === null) return { headline: openingText(scenario.title), reason: "" };
   const { what, why, subject } = sentence;
   return { headline: plainText(what), reason: stage?.note ?? plainText(why), subject };
-}
-
-/** Enlarges the Lab's smallest text to the stage's. */
-const ENLARGEMENT = 20 / 11;
-
-const RAFT_PARTS = ["log", "ready"] as const;
-const BROKER_PARTS = [...RAFT_PARTS, "partitions"] as const;
-
-/** The ring beside the board, or one of the Lab's panels. */
-function Enlarged({ hasRing }: { readonly hasRing: boolean }): ReactNode {
-  const [ref, { width, height }] = useSize<HTMLDivElement>({ width: 0, height: 0 });
-  const tab = useTab();
-  const isFollowing = useView(({ followed }) => followed !== null);
-  const wall = wallScale(true);
-  const scale = wall === null ? 1 : wall * ENLARGEMENT;
-  return (
-    <div className="scene-view" ref={ref}>
-      <div
-        className="stage-enlarged"
-        style={{ width: width / scale, height: height / scale, transform: `scale(${scale})` }}
-      >
-        {hasRing ? <Ring /> : null}
-        {tab === null ? (
-          <Subject parts={isFollowing ? RAFT_PARTS : BROKER_PARTS} />
-        ) : (
-          <Tools tab={tab} />
-        )}
-      </div>
-    </div>
-  );
 }

@@ -11,7 +11,7 @@ import { plainText } from "../../../shared/glyph/Rich.tsx";
 import { useSize } from "../../../shared/hooks/useSize.ts";
 import { formatSeconds } from "../../../shared/timeText.ts";
 import { lanesOf, MARGIN, stepsLadder } from "./stepsLadder.ts";
-import { isInLab, isRecording } from "../../../route.ts";
+import { isInLab, isOnStage, isRecording } from "../../../route.ts";
 
 /** In a narrower box, the sentences go below the diagram. */
 const BESIDE_FROM = 680;
@@ -49,7 +49,9 @@ function Steps({ explanation }: { readonly explanation: Explanation }): ReactNod
   const isBeside = width >= BESIDE_FROM;
   const rowHeight = isBeside ? height / steps.length : NARROW_ROW_HEIGHT;
   const laneCount = explanation.lanes.length;
-  const size = isBeside ? Math.round(width * (laneCount > 5 ? 0.62 : 0.56)) : width;
+  // The stage has less height, so its sentences need more width.
+  const share = (laneCount > 5 ? 0.62 : 0.56) - (useView(isOnStage) ? 0.1 : 0);
+  const size = isBeside ? Math.round(width * share) : width;
   const frame = useMemo(
     () => frameOf(laneCount, size, { start: TIMES_WIDTH, gapMax: 170 }),
     [laneCount, size],
@@ -67,10 +69,10 @@ function Steps({ explanation }: { readonly explanation: Explanation }): ReactNod
   const onClick = ({ target, clientY, currentTarget }: MouseEvent): void => {
     // A lesson shows this diagram in a dialog, which has no room for a message.
     const selection = showsMessages ? messageAt(target) : null;
-    if (selection === null)
-      return choose(
-        Math.floor((clientY - currentTarget.getBoundingClientRect().top - MARGIN) / rowHeight),
-      );
+    const drawn = currentTarget.getBoundingClientRect();
+    // The stage enlarges the diagram.
+    const y = ((clientY - drawn.top) * size) / drawn.width;
+    if (selection === null) return choose(Math.floor((y - MARGIN) / rowHeight));
     // The playhead may be before the message was sent.
     choose(steps.length - 1);
     dispatch({ kind: "select", selection });
