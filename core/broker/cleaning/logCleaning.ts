@@ -1,11 +1,13 @@
 import { assert } from "../../base/assert.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { utf8Encode } from "../../base/utf8.ts";
+import { EMPTY_METADATA, partitionKeysOf } from "../../metadata/clusterMetadata.ts";
 import type {
   ClusterMetadata,
   PartitionKey,
   TopicMetadata,
 } from "../../metadata/clusterMetadata.ts";
+import { changedRows } from "../../metadata/table.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import { wallClockMs } from "../clock.ts";
 import type { DiskUser } from "../outbox.ts";
@@ -63,6 +65,7 @@ export class LogCleaning implements DiskUser {
   /** For the internal topics, which would grow in memory while they waited for a large log. */
   readonly #memoryCompactor: Compactor;
   readonly #largeInMemory: Busy<ReplicaLog>;
+  readonly #changedLogs: Busy<ReplicaLog>;
   readonly #arrivals: ArrivalStore;
   readonly #producers: ProducerExpiry;
   readonly #reserve: DiskReserve | null = null;
@@ -75,7 +78,7 @@ export class LogCleaning implements DiskUser {
   /** The broker defaults that `#cleanings` was derived from. */
   #topicDefaults: object | undefined;
   /** The metadata as of the last tick. */
-  #metadata: ClusterMetadata | null = null;
+  #metadata: ClusterMetadata = EMPTY_METADATA;
   #wasOnReserve = false;
   #nextCheckAtUs: number;
   #nextCompactionCheckAtUs: number;
@@ -105,6 +108,7 @@ export class LogCleaning implements DiskUser {
     this.#compactor = new Compactor(context, reader, compacting);
     this.#memoryCompactor = new Compactor(context, reader, freeing);
     this.#largeInMemory = partitions.changes.watch(partitions.logs, isLargeInMemory);
+    this.#changedLogs = partitions.changes.watch(partitions.logs, (_, hasChanged) => hasChanged);
     this.#arrivals = new ArrivalStore(partitions.logs, config, nextOperationId);
     this.#producers = new ProducerExpiry(context, this.#arrivals);
     if (bytesMax !== undefined) {
@@ -120,14 +124,7 @@ export class LogCleaning implements DiskUser {
 
   tick(): void {
     const { clock, state, partitions, wal } = this.#context;
-    if (state.metadata !== this.#metadata) {
-      this.#metadata = state.metadata;
-      for (const log of partitions.logs.values()) {
-        const bytesMax = this.#cleaningOf(log)?.segmentBytes ?? Number.POSITIVE_INFINITY;
-        if (bytesMax !== log.segmentBytesMax) log.noteChange();
-        log.segmentBytesMax = bytesMax;
-      }
-    }
+    if (state.metadata !== this.#metadata) this.#updateSegmentSizes();
     this.#reserve?.tick();
     this.#reserveMode.tick();
     this.#compactor.tick();
@@ -147,6 +144,22 @@ export class LogCleaning implements DiskUser {
     for (const log of partitions.logs.values()) this.#check(log, nowMs, isRetentionDue);
     for (const { currentLog: compacted } of [this.#compactor, this.#memoryCompactor]) {
       if (compacted !== null) this.#unfinished.push({ key: compacted.key, task: "compaction" });
+    }
+  }
+
+  #updateSegmentSizes(): void {
+    const { state, partitions } = this.#context;
+    const [before, { topics, dynamicConfigs }] = [this.#metadata, state.metadata];
+    this.#metadata = state.metadata;
+    const ofChangedTopics = changedRows(before.topics, topics)
+      .flatMap(([, old, topic]) => partitionKeysOf(topic ?? old))
+      .flatMap((key) => partitions.logs.get(key) ?? []);
+    const changed = [...this.#changedLogs(), ...ofChangedTopics];
+    const hasNewDefaults = dynamicConfigs !== before.dynamicConfigs;
+    for (const log of hasNewDefaults ? partitions.logs.values() : changed) {
+      const bytesMax = this.#cleaningOf(log)?.segmentBytes ?? Number.POSITIVE_INFINITY;
+      if (bytesMax !== log.segmentBytesMax) log.noteChange();
+      log.segmentBytesMax = bytesMax;
     }
   }
 

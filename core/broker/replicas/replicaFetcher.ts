@@ -32,8 +32,8 @@ interface SentFetch {
 interface LeaderFetch {
   /** Fetches that have no response yet, oldest first. */
   sent: readonly SentFetch[];
-  /** The partitions of the latest fetch, until that very fetch gets a response. */
-  unanswered: readonly FetchPartition[];
+  /** Whether the last response listed partitions that its fetch had omitted. */
+  hadOmitted: boolean;
   /** True until the latest fetch gets a response or times out. */
   isInFlight: boolean;
   sentCount: number;
@@ -97,11 +97,11 @@ export class ReplicaFetcher {
     const fetch = this.#fetches.get(leader);
     const matching = fetch?.sent.find((one) => one.correlationId === correlationId);
     if (fetch === undefined || matching === undefined) return;
-    if (matching.partitions === fetch.unanswered) fetch.unanswered = [];
     // The other outstanding fetches requested the same records.
     fetch.sent = [];
     fetch.isInFlight = false;
     fetch.untilUs = this.#context.clock.nowUs;
+    fetch.hadOmitted = response.partitions.length > matching.partitions.length;
     fetch.lastFetchUs = fetch.untilUs - matching.sentAtUs;
     for (const [at, received] of response.partitions.entries()) {
       const requested = matching.partitions[at];
@@ -173,15 +173,13 @@ export class ReplicaFetcher {
     const epochsFollowed = this.#context.partitions.epochsFollowed(leader);
     const sent = { correlationId, sentAtUs: clock.nowUs, partitions, epochsFollowed };
     fetch.sent = [...fetch.sent.slice(1 - SENT_KEPT), sent];
-    fetch.unanswered = partitions;
     fetch.isInFlight = true;
     fetch.untilUs = clock.nowUs + fetchTimeoutUs(config, fetch.lastFetchUs);
   }
 
   /**
-   * Lists the partitions that have changed, wait for the high watermark, lack this replica in their ISR or got no
-   * response. One more is listed in turn, so that an accepted fetch always shows the leader that this follower is
-   * still there.
+   * Lists the partitions that have changed, wait for the high watermark or lack this replica in their ISR. One more
+   * is listed in turn, so that an accepted fetch always shows the leader that this follower is still there.
    */
   #activateUnsettled(
     leader: NodeId,
@@ -196,8 +194,7 @@ export class ReplicaFetcher {
     });
     const { active, sentCount } = fetch;
     const inTurn = required(followed[sentCount % followed.length], "a leader has a partition");
-    const repeated = fetch.unanswered.flatMap((one) => this.#stillFollowed(leader, one)?.log ?? []);
-    for (const { key } of [inTurn.log, ...fetch.unsettled(), ...repeated]) {
+    for (const { key } of [inTurn.log, ...fetch.unsettled()]) {
       active.set(key, Math.max(active.get(key) ?? 0, sentCount + 1));
     }
   }
@@ -207,16 +204,16 @@ export class ReplicaFetcher {
     const { config, clock, partitions } = this.#context;
     const { active, sent, sentCount } = fetch;
     const fullAtUs = fetch.fullAtUs + (waits - 1) * config.fetchMaxWaitMs * 1_000;
-    // Only a new epoch replaces a fetch in flight, and many partitions must not be listed for each.
-    const hasNoLoss = sent.length === 0 || (waits > 1 && fetch.isInFlight);
-    let isEnough = config.partialFetches === true && clock.nowUs < fullAtUs && hasNoLoss;
+    // A new epoch replaces the fetch in flight. Even if that one is lost, the leader reports any omitted records.
+    const mayOmit = sent.length === 0 || (waits > 1 && fetch.isInFlight);
+    let isEnough = config.partialFetches === true && clock.nowUs < fullAtUs && mayOmit;
     const named: FollowedPartition[] = [];
     for (const [key, idleAt] of active) {
       const one = partitions.followedOf(key);
       if (sentCount >= idleAt) active.delete(key);
       else if (one?.metadata.leader === leader) named.push(one);
       // The leader has newer metadata and would respond to every partial fetch immediately.
-      else isEnough = false;
+      else if (waits === 1 || fetch.hadOmitted) isEnough = false;
     }
     return isEnough && named.length > 0 ? named : null;
   }
@@ -303,7 +300,7 @@ export class ReplicaFetcher {
     if (fetch === undefined) {
       fetch = {
         sent: [],
-        unanswered: [],
+        hadOmitted: false,
         isInFlight: false,
         sentCount: 0,
         lastFetchUs: 0,
