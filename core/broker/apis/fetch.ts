@@ -440,8 +440,9 @@ export class Fetch {
         state.kind === "readable" && itemAt(request.partitions, at).fetchOffset < state.end,
     );
     if (!hasRecords) return false;
-    if (this.#budget.defers(origin.connection, () => this.#respondOrWait(pending))) return true;
-    pending.bytesMax = Math.min(pending.bytesMax, this.#budget.fetchBytesMax);
+    const { connection } = origin;
+    if (this.#budget.defers(connection, "fetch", () => this.#respondOrWait(pending))) return true;
+    pending.bytesMax = Math.min(pending.bytesMax, this.#budget.fetchBytesMax(connection));
     return false;
   }
 

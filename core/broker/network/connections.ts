@@ -32,6 +32,8 @@ interface Connection {
   readonly waiting: Uint8Array[];
   /** The total size of `waiting`, cached because `BackPressure` reads it after every frame. */
   waitingBytes: number;
+  /** Whether a fetch response has been sent. */
+  hasFetched: boolean;
 }
 
 /**
@@ -63,9 +65,10 @@ export class Connections implements ClientResponses {
     if (this.#closed.has(id)) return;
     let connection = this.#connections.get(id);
     if (connection === undefined) {
-      connection = { address, exchanges: [], waiting: [], waitingBytes: 0 };
+      connection = { address, exchanges: [], waiting: [], waitingBytes: 0, hasFetched: false };
       this.#connections.set(id, connection);
     }
+    if (connection.hasFetched) this.#budget?.endTrial(id);
     connection.waiting.push(frame);
     connection.waitingBytes += frame.length;
     this.#handleNext(id, connection);
@@ -114,6 +117,7 @@ export class Connections implements ClientResponses {
     const exchange = exchanges.find((one) => one.origin === origin);
     assert(exchange?.header.api === response.api, "a response must match a request in progress");
     exchange.response = response;
+    connection.hasFetched ||= response.api === "fetch";
     for (let first = exchanges[0]; first?.response; first = exchanges[0]) {
       exchanges.shift();
       const reason = this.#sendResponse(id, first, first.response);
@@ -194,7 +198,7 @@ export class Connections implements ClientResponses {
     const details = { api, apiVersion, clientId, request, frame };
     this.#out.event({ kind: "requestReceived", connection: id, ...details });
     const dispatch = (): void => this.#dispatch(origin, request);
-    if (!LARGE_RESPONSES.has(api) || this.#budget?.defers(id, dispatch) !== true) dispatch();
+    if (!LARGE_RESPONSES.has(api) || this.#budget?.defers(id, api, dispatch) !== true) dispatch();
   }
 
   #close(id: number, reason: string): void {

@@ -1,7 +1,10 @@
+import { required } from "../../base/assert.ts";
 import type { ClientApi } from "../../wire/index.ts";
 
 /** The host's account of the responses that it has not sent yet. */
 export interface ResponseMemory {
+  /** The memory for the responses of all connections. */
+  readonly bytesMax: number;
   /** The size of the responses that the host can still take. It may be negative. */
   freeBytes(): number;
   /**
@@ -15,6 +18,8 @@ export interface ResponseMemory {
 const FETCH_SHARE = 1 / 8;
 /** Smaller responses would waste more time than they save memory. */
 const FETCH_BYTES_MIN = 65_536;
+/** The fetches on trial that may be read from disk concurrently, and as many again beside each other fetch. */
+const TRIAL_READS = 4;
 
 /** Apart from Fetch, the requests whose responses grow with the cluster. */
 export const LARGE_RESPONSES: ReadonlySet<ClientApi> = new Set([
@@ -32,28 +37,46 @@ export const LARGE_RESPONSES: ReadonlySet<ClientApi> = new Set([
   "offsetFetch",
 ]);
 
+/** The requests that wait for memory, and the fetches that are being read from disk, by connection. */
+interface Lane {
+  /** How each request continues, oldest first. */
+  readonly waiting: Map<number, () => void>;
+  /** The size of the records. */
+  readonly reading: Map<number, number>;
+}
+
 /**
  * Keeps the responses to clients within the host's memory. Fetches shrink as it fills, and once it is full,
  * large responses wait in the order of their arrival. Other brokers and small responses never wait.
+ *
+ * A consumer is on trial until it sends a request after a fetch response, because socket buffers hide whether
+ * it reads. Fetches on trial have their own lane, so that any number of them cannot hold up the others.
  */
 export class ResponseBudget {
   readonly #memory: ResponseMemory;
-  /** How each waiting connection continues, oldest first. */
-  readonly #waiting = new Map<number, () => void>();
-  /** By connection: the records that are being read from disk. */
-  readonly #reading = new Map<number, number>();
+  readonly #regular: Lane = { waiting: new Map(), reading: new Map() };
+  readonly #trial: Lane = { waiting: new Map(), reading: new Map() };
+  /** The connections that have passed their trial. */
+  readonly #readers = new Set<number>();
   /** By connection: the responses that the host may not have taken yet. */
   readonly #untaken = new Map<number, number>();
   #readingBytes = 0;
   #untakenBytes = 0;
   /** The connection whose wait is ending. */
   #admitted: number | null = null;
+  #isTrialNext = false;
 
   constructor(memory: ResponseMemory) {
     this.#memory = memory;
   }
 
-  get fetchBytesMax(): number {
+  endTrial(connection: number): void {
+    this.#readers.add(connection);
+  }
+
+  fetchBytesMax(connection: number): number {
+    const isTight = this.#trial.waiting.size > 0 || this.#freeBytes < this.#memory.bytesMax / 2;
+    if (isTight && !this.#readers.has(connection)) return FETCH_BYTES_MIN;
     return Math.max(FETCH_BYTES_MIN, Math.floor(FETCH_SHARE * this.#freeBytes));
   }
 
@@ -62,22 +85,22 @@ export class ResponseBudget {
   }
 
   /** Returns true if a large response must wait, in which case `resume` is called at its turn. */
-  defers(connection: number, resume: () => void): boolean {
+  defers(connection: number, api: ClientApi, resume: () => void): boolean {
     if (connection === this.#admitted) return false;
-    if (this.#waiting.size === 0 && this.#freeBytes > 0) return false;
-    this.#waiting.set(connection, resume);
+    const lane = api === "fetch" ? this.#laneOf(connection) : this.#regular;
+    if (lane.waiting.size === 0 && this.#hasRoom(lane)) return false;
+    lane.waiting.set(connection, resume);
     return true;
   }
 
   /** Counts a fetch's records from before they are read until its response. */
   reserve(connection: number, sizeBytes: number): void {
-    this.#readingBytes += sizeBytes - (this.#reading.get(connection) ?? 0);
-    if (sizeBytes > 0) this.#reading.set(connection, sizeBytes);
-    else this.#reading.delete(connection);
+    this.#laneOf(connection).reading.set(connection, sizeBytes);
+    this.#readingBytes += sizeBytes;
   }
 
   responded(connection: number, sizeBytes: number): void {
-    this.reserve(connection, 0);
+    this.#release(connection);
     this.#untaken.set(connection, (this.#untaken.get(connection) ?? 0) + sizeBytes);
     this.#untakenBytes += sizeBytes;
   }
@@ -89,22 +112,45 @@ export class ResponseBudget {
   }
 
   disconnected(connection: number): void {
-    this.reserve(connection, 0);
-    this.#waiting.delete(connection);
+    this.#release(connection);
+    this.#readers.delete(connection);
   }
 
-  /** Resumes the waiting requests that have room. Returns false if there was none. */
+  /** Resumes the waiting requests that have room, from both lanes in turn. Returns false if there was none. */
   run(): boolean {
     let hasResumed = false;
-    for (const [connection, resume] of this.#waiting) {
-      if (this.#freeBytes <= 0) break;
-      this.#waiting.delete(connection);
-      this.#admitted = connection;
-      resume();
-      this.#admitted = null;
-      hasResumed = true;
-    }
+    while (this.#resumeNext() || this.#resumeNext()) hasResumed = true;
     return hasResumed;
+  }
+
+  #resumeNext(): boolean {
+    const lane = this.#isTrialNext ? this.#trial : this.#regular;
+    this.#isTrialNext = !this.#isTrialNext;
+    if (lane.waiting.size === 0 || !this.#hasRoom(lane)) return false;
+    const [first] = lane.waiting;
+    const [connection, resume] = required(first, "a lane that is not empty has a first request");
+    lane.waiting.delete(connection);
+    this.#admitted = connection;
+    resume();
+    this.#admitted = null;
+    return true;
+  }
+
+  #hasRoom(lane: Lane): boolean {
+    const readsMax = TRIAL_READS * (1 + this.#regular.reading.size);
+    return this.#freeBytes > 0 && (lane === this.#regular || lane.reading.size < readsMax);
+  }
+
+  #laneOf(connection: number): Lane {
+    return this.#readers.has(connection) ? this.#regular : this.#trial;
+  }
+
+  #release(connection: number): void {
+    for (const { waiting, reading } of [this.#regular, this.#trial]) {
+      this.#readingBytes -= reading.get(connection) ?? 0;
+      reading.delete(connection);
+      waiting.delete(connection);
+    }
   }
 
   get #freeBytes(): number {

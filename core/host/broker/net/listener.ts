@@ -159,8 +159,12 @@ export class Listener implements ResponseMemory {
     this.#clients.get(connection)?.send(login === undefined ? frame : login.amended(frame));
   }
 
+  get bytesMax(): number {
+    return this.#limits.responseBytesMax;
+  }
+
   freeBytes(): number {
-    return this.#limits.responseBytesMax - this.#unsent.totalBytes;
+    return this.bytesMax - this.#unsent.totalBytes;
   }
 
   isBacklogged(connection: number, newBytes: number): boolean {
