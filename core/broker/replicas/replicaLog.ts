@@ -344,10 +344,7 @@ export class ReplicaLog {
     this.#forgetDeletedTransactions();
   }
 
-  /**
-   * Builds the message only on failure, because building it for every batch would dominate the cost of
-   * `append`.
-   */
+  /** Builds the message only on failure, because building it for every batch would dominate `append`. */
   #fail(what: string): never {
     assert(false, `${this.key}: ${what}`);
   }
