@@ -32,6 +32,7 @@ export class GroupMembers {
   /** The expiry time of each member id that has been issued but not yet used to join. */
   readonly pending = new Map<string, number>();
   readonly #byId = new Map<string, Member>();
+  readonly #byInstance = new Map<string, Member>();
 
   get byId(): ReadonlyMap<string, Member> {
     return this.#byId;
@@ -63,10 +64,12 @@ export class GroupMembers {
 
   add(member: Member): void {
     this.#byId.set(member.memberId, member);
+    if (member.groupInstanceId !== null) this.#byInstance.set(member.groupInstanceId, member);
     this.leader ??= member.memberId;
   }
 
-  remove({ memberId }: Member): void {
+  remove({ memberId, groupInstanceId }: Member): void {
+    if (groupInstanceId !== null) this.#byInstance.delete(groupInstanceId);
     this.#byId.delete(memberId);
     if (memberId === this.leader) this.leader = this.findBy(() => true)?.memberId ?? null;
   }
@@ -108,8 +111,7 @@ export class GroupMembers {
   }
 
   findByInstance(groupInstanceId: string | null): Member | undefined {
-    if (groupInstanceId === null) return undefined;
-    return this.findBy((member) => member.groupInstanceId === groupInstanceId);
+    return groupInstanceId === null ? undefined : this.#byInstance.get(groupInstanceId);
   }
 
   /** The longest rebalance timeout of all members. */
@@ -127,8 +129,12 @@ export class GroupMembers {
   /** Of the protocols that all members support, selects the one that the most members prefer. */
   selectProtocol(): string {
     const votes = new Map<string, number>();
+    const isCommon = new Map<string, boolean>();
     for (const { protocols } of this) {
-      const vote = protocols.find(({ name }) => this.#allSupport(name));
+      const vote = protocols.find(({ name }) => {
+        if (!isCommon.has(name)) isCommon.set(name, this.#allSupport(name));
+        return isCommon.get(name);
+      });
       assert(vote !== undefined, "all members must support a common protocol");
       votes.set(vote.name, (votes.get(vote.name) ?? 0) + 1);
     }
