@@ -1,4 +1,5 @@
 import { required } from "../../../base/assert.ts";
+import type { ClusterMetadata } from "../../../metadata/index.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type { CreatePartitionsRequest } from "../../../wire/index.ts";
 import type { Forwarded } from "../../../wire/interBroker.ts";
@@ -7,6 +8,7 @@ import {
   createPartitions as addPartitions,
   rejectTooManyPartitions,
 } from "../../console/topicChanges.ts";
+import type { Change } from "../../controller/change.ts";
 import { PARTITIONS_MAX } from "../../controller/creatableTopic.ts";
 import { repeatedName, splitRepeated } from "../../controller/repeated.ts";
 import type { Origin } from "../../outbox.ts";
@@ -22,14 +24,12 @@ export function createPartitions(
 ): void {
   const { api, timeoutMs, validateOnly } = request;
   const { single, repeated } = splitRepeated(request.topics, ({ topic }) => topic);
-  let addedCount = 0;
-  const begins = single.map(({ topic, count, assignments }): BeginChange => {
-    return unlessRecreated(request, topic, (metadata) => {
-      const assignment = assignments?.map(({ brokerIds }) => brokerIds) ?? null;
-      const change = addPartitions(metadata, topic, count, assignment);
+  let addedCount: number | undefined;
+  const begins = single.map((one): BeginChange => {
+    return unlessRecreated(request, one.topic, (metadata) => {
+      const change = growth(metadata, one);
       if (change(metadata).kind === "rejected") return change;
-      const known = required(metadata.topics.get(topic), "A topic that can grow must exist.");
-      addedCount += count - known.partitionCount;
+      addedCount ??= single.reduce((sum, other) => sum + addedBy(metadata, other), 0);
       if (addedCount > PARTITIONS_MAX) return rejectTooManyPartitions;
       return validateOnly ? validated(change) : change;
     });
@@ -44,4 +44,18 @@ export function createPartitions(
     }));
     out.respond(origin, { api, topics: [...rejected, ...results] });
   });
+}
+
+type Requested = CreatePartitionsRequest["topics"][number];
+
+function growth(metadata: ClusterMetadata, { topic, count, assignments }: Requested): Change {
+  const assignment = assignments?.map(({ brokerIds }) => brokerIds) ?? null;
+  return addPartitions(metadata, topic, count, assignment);
+}
+
+/** A topic that is rejected for another reason adds no partitions to its request. */
+function addedBy(metadata: ClusterMetadata, requested: Requested): number {
+  if (growth(metadata, requested)(metadata).kind === "rejected") return 0;
+  const known = required(metadata.topics.get(requested.topic), "A topic that can grow must exist.");
+  return requested.count - known.partitionCount;
 }
