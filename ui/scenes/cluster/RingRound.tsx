@@ -3,8 +3,10 @@ import { greatest, groups } from "d3-array";
 import type { ReactNode } from "react";
 import { useView } from "../../pageContext.ts";
 import { useList } from "../../shared/hooks/useList.ts";
+import { shortTitle } from "../board/labels.ts";
 import { messageTexts } from "../log/messages.ts";
 import { INBOX_FRACTION } from "../marks/flightProgress.ts";
+import { Message } from "../marks/Message.tsx";
 import { distinctFlights, RoundMessage } from "../marks/RoundMessage.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { RingLayout } from "./clusterLayout.ts";
@@ -31,11 +33,11 @@ export function RingRound({ layout, names }: RingRoundProps): ReactNode {
   );
   const laneFor = ({ from, to }: FlightView): Lane =>
     laneOf(layout.seats[names.indexOf(from)]!, layout.seats[names.indexOf(to)]!, 4, 1.3 * small);
-  // One message of each kind is named, on the link with the most room.
-  const named = groups(flights, (one) => `${messageTexts(one)[0]} ${one.lostAtUs}`).map(
-    ([, alike]) => greatest(alike, (one) => distance(...laneFor(one))),
+  // One moving message of each kind is named, on the link with the most room.
+  const named = kindsOf(flights.filter(({ heldAtUs }) => heldAtUs === null)).map((alike) =>
+    greatest(alike, (one) => distance(...laneFor(one))),
   );
-  return flights.map((flight) => {
+  const messages = flights.map((flight) => {
     const walls = cuts
       .filter(({ nodes }) => nodes.includes(flight.from) !== nodes.includes(flight.to))
       .map(({ wall }) => wall);
@@ -51,4 +53,32 @@ export function RingRound({ layout, names }: RingRoundProps): ReactNode {
       />
     );
   });
+  return (
+    <>
+      {messages}
+      <Legend waiting={flights.filter(({ heldAtUs }) => heldAtUs !== null)} />
+    </>
+  );
+}
+
+const kindsOf = (flights: readonly FlightView[]): FlightView[][] =>
+  groups(flights, (one) => `${messageTexts(one)[0]} ${one.lostAtUs}`).map(([, alike]) => alike);
+
+/** Names the waiting messages, whose labels would cover the links for as long as a slide shows. */
+function Legend({ waiting }: { readonly waiting: readonly FlightView[] }): ReactNode {
+  const { small } = useSceneBox();
+  if (waiting.length === 0) return null;
+  return (
+    <span className="log-legend ring-legend" style={{ fontSize: small }} aria-hidden="true">
+      Waiting:
+      {kindsOf(waiting).map(([flight]) => (
+        <span key={flight!.id}>
+          <svg viewBox="-8 -8 16 16">
+            <Message {...flight!} />
+          </svg>
+          {messageTexts(flight!)[0] ?? shortTitle(flight!)}
+        </span>
+      ))}
+    </span>
+  );
 }
