@@ -87,8 +87,8 @@ export const clients: Chapter = [
     note: "n2 cannot tell a retry from a new command, so §8 gives each command a serial number.",
     checks: ["orders-0 n2 holds=(a=1, a=1)"],
     visible: {
-      question: ["Client sent a: waiting"],
-      result: [],
+      question: ["Client sent a: waiting", "n2’s state machine: a"],
+      result: ["n2’s state machine: a, a"],
     },
   },
   {
@@ -101,7 +101,7 @@ export const clients: Chapter = [
     checks: ["orders-0 n2 holds=(a=1)", "raft orders-0 commits=(down 4 4)", "acknowledged=1"],
     visible: {
       question: ["Client sent a, with a serial number: waiting"],
-      result: ["n2: entry 4 of term 2 on n2: record a", "not a, a"],
+      result: ["n2: entry 4 of term 2 on n2: record a", "n2’s state machine: a", "not a, a"],
     },
   },
 ];

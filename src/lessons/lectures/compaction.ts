@@ -34,7 +34,7 @@ export const compaction: Chapter = [
     checks: ["raft orders-0 logs=(sssss33 11123 down)"],
     visible: {
       question: ["n1: entry 7 from term 3; committed up to entry 5"],
-      result: ["n1: record c", "n2: not Snapshot"],
+      result: ["n1: Snapshot: a, b", "n1: record c", "n2: not Snapshot"],
     },
   },
   {
@@ -71,7 +71,7 @@ export const compaction: Chapter = [
     checks: ["raft orders-0 logs=(sssss33 1112333 sssss)", "orders-0 n3 holds=(a=1, b=2)"],
     visible: {
       question: ["n3: snapshot from n1", "n3: record a"],
-      result: ["n3: not record a"],
+      result: ["n3: Snapshot: a, b", "n3: not record a", "n3’s state machine: a, b"],
     },
   },
   {
@@ -81,8 +81,8 @@ export const compaction: Chapter = [
     note: "AppendEntries continues where the snapshot ends (§7).",
     checks: ["raft orders-0 logs=(sssss33 1112333 sssss33) commits=(7 7 7)"],
     visible: {
-      question: ["n1: record c"],
-      result: ["n3: Stored entries 6 and 7"],
+      question: ["n3’s state machine: a, b", "n1: record c"],
+      result: ["n3: Stored entries 6 and 7", "n3’s state machine: a, b, c, d"],
     },
   },
 ];

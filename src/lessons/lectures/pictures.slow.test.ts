@@ -26,6 +26,8 @@ test.each(LECTURE_CHAPTERS)("$name draws the evidence for its texts", (chapter) 
   const slides = SLIDES.filter((slide) => slide.chapter === chapter);
   const page = new SessionPage();
   page.ask({ kind: "open", run: slides[0]!.run, viewAtUs: 0, followed: "orders-0" });
+  // The table asks for the records in an effect, which does not run without a browser.
+  page.ask({ kind: "lookAt", what: { partition: "orders-0" } });
   const untrue = slides.flatMap((slide) => {
     const visible = slide.at === "ending" ? [] : (slide.step.visible?.[slide.at] ?? []);
     return auditSlide(
