@@ -194,7 +194,7 @@ test.each(["TCP", "TLS"])(
     let readBytes = 0;
     sendFetches().on("data", ({ length }: Buffer) => (readBytes += length));
     await expect.poll(() => readBytes).toBeGreaterThan(50 * (MEGABYTE - 1_000));
-    expect(logged).toContainEqual(expect.stringContaining("queued.max.response.bytes"));
+    await expect.poll(() => logged.join()).toContain("queued.max.response.bytes");
     // The last response that was admitted may exceed the limit.
     expect(freeBytesMin).toBeGreaterThan(-MEGABYTE);
   },

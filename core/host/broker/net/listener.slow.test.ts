@@ -148,14 +148,15 @@ test("stops reading from a client that does not read its responses", async () =>
 });
 
 test("closes the client that has read nothing the longest when responses exceed the memory limit", async () => {
-  const RESPONSE_BYTES = 40_000_000;
+  // Much larger than the socket buffers.
+  const RESPONSE_BYTES = 100_000_000;
   const [left, caughtUp]: [number[], number[]] = [[], []];
   const host = {
     clientFrame: (connection: number) => listener.reply(connection, new Uint8Array(RESPONSE_BYTES)),
     clientLeft: (connection: number) => left.push(connection),
     responsesSent: (connection: number) => caughtUp.push(connection),
   };
-  await listen(host, { responseBytesMax: 100_000_000, stalledMs: 300 });
+  await listen(host, { responseBytesMax: 240_000_000, stalledMs: 300 });
   const request = async (): Promise<Socket> => {
     const freeBytes = listener.freeBytes();
     const client = await open(frames(1));
