@@ -37,7 +37,7 @@ export const membership: Chapter = [
     situation:
       "Three voters grow to five. The network split during the change, and n1 and n5 timed out.",
     given: ["raft orders-0 candidates=2 logs=(11111 1111 1111 1111 1111)", "n1 side=2"],
-    act: { label: "Deliver the requests", script: inTurn(DELIVER) },
+    act: { label: "Deliver this round", script: inTurn(DELIVER) },
     note: "Figure 10: two disjoint majorities. A direct switch could elect two leaders (§6).",
     checks: ["raft orders-0 terms=(2 2 2 2 2) votes=(n1 n1 n5 n5 n5)"],
     visible: {

@@ -125,7 +125,7 @@ export function Voters({ picture: { rows, voterSets }, layout }: LogParts): Reac
         )}
         {column === 0 ? (
           <Label x={-width / 2 - small} y={nextIndexY} anchor="end" tone="quiet">
-            {subject}
+            {isStacked ? [...new Set(voterSets.map((set) => set.subject))].join(", ") : subject}
           </Label>
         ) : subject === voterSets[0]!.subject || isStacked ? null : (
           <Label x={width / 2 + small} y={nextIndexY} tone="quiet">
