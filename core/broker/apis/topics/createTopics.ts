@@ -1,9 +1,14 @@
 import { ErrorCode, NO_TOPIC_ID } from "../../../wire/index.ts";
+import type { CreateTopicsResponse } from "../../../wire/index.ts";
 import type { ForwardedCreation } from "../../../wire/interBroker.ts";
+import type { TopicSpec } from "../../controller/creatableTopic.ts";
 import type { Origin } from "../../outbox.ts";
+import { isInternalTopic } from "../../replicas/internalTopic.ts";
 import type { ApiContext } from "../apiContext.ts";
 import { isStrict } from "../configs/strictClients.ts";
 import { createdTopicConfigs } from "../configs/topicConfigs.ts";
+
+type CreatedConfigs = NonNullable<CreateTopicsResponse["topics"][number]["configs"]>;
 
 const NOT_CREATED = {
   topicId: NO_TOPIC_ID,
@@ -20,6 +25,19 @@ export function createTopics(
 ): void {
   const strict = request.isStrict ?? isStrict(config, origin, "createTopics");
   topics.create(request, strict, (results) => {
+    // Describing the configs of 2,000 topics one by one would delay the heartbeats.
+    const known = new Map<string, CreatedConfigs>();
+    const configsOf = (spec: TopicSpec): CreatedConfigs => {
+      const internalName = isInternalTopic(spec.topic) && spec.topic;
+      const key = JSON.stringify([internalName, spec.config, spec.otherOptions]);
+      const configs =
+        known.get(key) ??
+        createdTopicConfigs(spec, config, state.metadata, strict).map(
+          ({ name, value, readOnly, configSource }) => ({ name, value, readOnly, configSource }),
+        );
+      known.set(key, configs);
+      return configs;
+    };
     const described = results.map((result) => {
       if ("errorCode" in result) return { ...result, ...NOT_CREATED };
       const { spec, topicId } = result;
@@ -31,9 +49,7 @@ export function createTopics(
         ...success,
         partitionCount,
         replicationFactor,
-        configs: createdTopicConfigs(spec, config, state.metadata, strict).map(
-          ({ name, value, readOnly, configSource }) => ({ name, value, readOnly, configSource }),
-        ),
+        configs: configsOf(spec),
       };
     });
     out.respond(origin, { api: request.api, topics: described });
