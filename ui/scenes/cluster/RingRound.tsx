@@ -8,7 +8,7 @@ import { messageTexts } from "../log/messages.ts";
 import { INBOX_FRACTION } from "../marks/flightProgress.ts";
 import { Message } from "../marks/Message.tsx";
 import { distinctFlights, RoundMessage } from "../marks/RoundMessage.tsx";
-import { useSceneBox } from "../sceneBox.ts";
+import { textSize, useSceneBox } from "../sceneBox.ts";
 import type { RingLayout } from "./clusterLayout.ts";
 import { degreesOf, distance, laneOf, routeOf } from "./lanes.ts";
 import type { Lane } from "./lanes.ts";
@@ -69,7 +69,7 @@ function Legend({ waiting }: { readonly waiting: readonly FlightView[] }): React
   const { small } = useSceneBox();
   if (waiting.length === 0) return null;
   return (
-    <span className="log-legend ring-legend" style={{ fontSize: small }} aria-hidden="true">
+    <span className="log-legend ring-legend" style={textSize(small)} aria-hidden="true">
       Waiting:
       {kindsOf(waiting).map(([flight]) => (
         <span key={flight!.id}>
