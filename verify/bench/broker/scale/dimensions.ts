@@ -1,4 +1,5 @@
 import { NO_BYTES } from "../../../../core/base/bytes.ts";
+import type { Cluster } from "../../../../core/host/client/cluster.ts";
 import { encodeRecordBatch, ErrorCode } from "../../../../core/wire/index.ts";
 import { check, fetchOf, FOREVER_MS, produceOf, range } from "./session.ts";
 import type { Session } from "./session.ts";
@@ -36,18 +37,19 @@ export const DIMENSIONS = {
   },
   groups: {
     what: "groups with a member and an offset",
-    usualSize: 1_000,
+    usualSize: 500,
     prepare: (session) => prepareCoordinators(session, GROUP_KEY),
-    create: (session, size) => session.forEach(size, (at) => joinAndCommit(session, `id-${at}`)),
+    create: (session, size) =>
+      session.forEach(size, (at, client) => joinAndCommit(client, `id-${at}`)),
     resume: (session) => untilCoordinated(session, fetchOffsets),
   },
   producers: {
     what: "producers with a transactional id and a record",
-    usualSize: 1_000,
+    usualSize: 500,
     prepare: (session) => prepareCoordinators(session, TRANSACTION_KEY),
     create: async (session, size) => {
       const leaders = await session.leadersOf(TOPIC);
-      await session.forEach(size, (at) => startProducer(session, at, leaders));
+      await session.forEach(size, (at, client) => startProducer(client, at, leaders));
     },
     resume: (session) => untilCoordinated(session, describeTransaction),
   },
@@ -73,12 +75,12 @@ function namesOf(prefix: string, count: number): readonly string[] {
 /** The first lookup creates the coordinators' topic. */
 async function prepareCoordinators(session: Session, keyType: number): Promise<void> {
   await session.createTopics([TOPIC], TOPIC_PARTITIONS);
-  await session.retry(() => coordinatorOf(session, keyType, "first"));
+  await session.retry(() => coordinatorOf(session.client, keyType, "first"));
 }
 
-async function coordinatorOf(session: Session, keyType: number, key: string): Promise<number> {
+async function coordinatorOf(client: Cluster, keyType: number, key: string): Promise<number> {
   const request = { api: "findCoordinator", keyType, keys: [key] } as const;
-  const found = (await session.client.requestAny(request)).coordinators[0]!;
+  const found = (await client.requestAny(request)).coordinators[0]!;
   check(found);
   return found.nodeId;
 }
@@ -86,15 +88,14 @@ async function coordinatorOf(session: Session, keyType: number, key: string): Pr
 /** Queries enough ids to reach all partitions of the coordinators' topic. */
 function untilCoordinated(
   session: Session,
-  query: (session: Session, id: string) => Promise<void>,
+  query: (client: Cluster, id: string) => Promise<void>,
 ): Promise<void> {
-  return session.forEach(300, (at) => query(session, `id-${at}`));
+  return session.forEach(300, (at, client) => query(client, `id-${at}`));
 }
 
 /** The member's session outlasts the case, so it sends no heartbeats. */
-async function joinAndCommit(session: Session, groupId: string): Promise<void> {
-  const { client } = session;
-  const coordinator = await coordinatorOf(session, GROUP_KEY, groupId);
+async function joinAndCommit(client: Cluster, groupId: string): Promise<void> {
+  const coordinator = await coordinatorOf(client, GROUP_KEY, groupId);
   const ids = { groupId, groupInstanceId: null, protocolType: "bench" };
   const join = {
     api: "joinGroup",
@@ -119,29 +120,25 @@ async function joinAndCommit(session: Session, groupId: string): Promise<void> {
   committed.partitions.forEach(check);
 }
 
-async function fetchOffsets(session: Session, groupId: string): Promise<void> {
-  const coordinator = await coordinatorOf(session, GROUP_KEY, groupId);
+async function fetchOffsets(client: Cluster, groupId: string): Promise<void> {
+  const coordinator = await coordinatorOf(client, GROUP_KEY, groupId);
   const request = { api: "offsetFetch", groups: [{ groupId, partitions: null }] } as const;
-  (await session.client.send(coordinator, request)).groups.forEach(check);
+  (await client.send(coordinator, request)).groups.forEach(check);
 }
 
 async function startProducer(
-  session: Session,
+  client: Cluster,
   number: number,
   leaders: readonly number[],
 ): Promise<void> {
-  const { client } = session;
   const transactionalId = `id-${number}`;
-  const started = await client.send(
-    await coordinatorOf(session, TRANSACTION_KEY, transactionalId),
-    {
-      api: "initProducerId",
-      transactionalId,
-      transactionTimeoutMs: 60_000,
-      producerId: -1,
-      producerEpoch: -1,
-    },
-  );
+  const started = await client.send(await coordinatorOf(client, TRANSACTION_KEY, transactionalId), {
+    api: "initProducerId",
+    transactionalId,
+    transactionTimeoutMs: 60_000,
+    producerId: -1,
+    producerEpoch: -1,
+  });
   check(started);
   const records = encodeRecordBatch({
     baseOffset: 0,
@@ -157,10 +154,10 @@ async function startProducer(
   written.partitions.forEach(check);
 }
 
-async function describeTransaction(session: Session, id: string): Promise<void> {
-  const coordinator = await coordinatorOf(session, TRANSACTION_KEY, id);
+async function describeTransaction(client: Cluster, id: string): Promise<void> {
+  const coordinator = await coordinatorOf(client, TRANSACTION_KEY, id);
   const request = { api: "describeTransactions", transactionalIds: [id] } as const;
-  (await session.client.send(coordinator, request)).transactionStates.forEach(check);
+  (await client.send(coordinator, request)).transactionStates.forEach(check);
 }
 
 /** Replaces all connections with ones to the running brokers. */

@@ -94,13 +94,22 @@ export class Session {
     }
   }
 
-  /** Calls `act` for each number below `count`, with retries, as concurrent clients would. */
-  async forEach(count: number, act: (number: number) => Promise<unknown>): Promise<void> {
+  /** Calls `act` for each number below `count`, with retries, from clients that have their own connections. */
+  async forEach(
+    count: number,
+    act: (number: number, client: Cluster) => Promise<unknown>,
+  ): Promise<void> {
     let next = 0;
     const work = async (): Promise<void> => {
-      while (next < count) {
-        const number = next++;
-        await this.retry(() => act(number));
+      const client = new Cluster(this.brokers.addresses);
+      try {
+        await this.retry(() => client.metadata([]));
+        while (next < count) {
+          const number = next++;
+          await this.retry(() => act(number, client));
+        }
+      } finally {
+        client.close();
       }
     };
     await Promise.all(range(CONCURRENT_CLIENTS).map(work));
