@@ -1,7 +1,6 @@
 import type { WorldView } from "@chronik/core/view";
 import { applyPatch } from "../session/patch.ts";
-import type { RoundFrame } from "../session/protocol.ts";
-import type { Round } from "../session/rounds.ts";
+import type { Round, RoundFrame } from "../session/protocol.ts";
 
 /** The length of a round, however many messages it has, at the speed of the paper's scenarios. */
 const ROUND_MS = 700;

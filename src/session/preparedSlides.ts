@@ -1,10 +1,9 @@
 import type { Action, Run } from "@chronik/core/sim";
 import type { Picture } from "./keyframes.ts";
 import type { Steps } from "./playhead.ts";
-import type { SlidePoint } from "./protocol.ts";
+import type { Round, SlidePoint } from "./protocol.ts";
 import type { Replay } from "./replay.ts";
 import { RoundRecorder } from "./rounds.ts";
-import type { Round } from "./rounds.ts";
 import { adopt } from "./scriptedRun.ts";
 import type { Roles } from "./scriptedRun.ts";
 

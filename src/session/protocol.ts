@@ -6,6 +6,7 @@ import type {
   MessageView,
   Question,
   RunView,
+  WorldView,
 } from "@chronik/core/view";
 import type { ProduceByKey } from "../../ui/page.ts";
 import type { Lesson } from "../lessons/lesson.ts";
@@ -14,7 +15,6 @@ import type { Attempt } from "../lessons/play/referee.ts";
 import type { RunPoint } from "../lessons/play/rehearsal.ts";
 import type { ScriptedAction } from "../share/script.ts";
 import type { WorldPatch } from "./patch.ts";
-import type { Round } from "./rounds.ts";
 
 /** A request from the page to the session. The session responds with a frame. */
 export type Command =
@@ -157,6 +157,15 @@ export interface Frame {
   readonly message?: MessageView | null | undefined;
   /** The motion of the step that has led to this frame. */
   readonly rounds?: readonly RoundFrame[];
+}
+
+/** A state on the way to a step's result, and the messages that travel before the next one. */
+export interface Round {
+  /** Its flights all travel from its time to `endUs`. One that moves to or from an inbox has `isInInbox`. */
+  readonly view: WorldView;
+  readonly endUs: number;
+  /** Whether the election timers run during it. */
+  readonly hasTimers: boolean;
 }
 
 export interface RoundFrame extends Omit<Round, "view"> {

@@ -31,7 +31,12 @@ function roundsOf({ frame, world }: SessionPage) {
   });
 }
 
-const PLACES: Record<number, string> = { 0: "sender", 0.5: "middle", [INBOX_FRACTION]: "inbox", 1: "receiver" };
+const PLACES: Record<number, string> = {
+  0: "sender",
+  0.5: "middle",
+  [INBOX_FRACTION]: "inbox",
+  1: "receiver",
+};
 
 /** Each round as the nodes' terms and roles, followed by its messages. */
 function step(page: SessionPage, action: ActionBody): string[][] {

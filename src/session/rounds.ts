@@ -1,17 +1,10 @@
-/** Records a step of Manual mode as rounds: a state that the run had, and the messages that travel before the next one. */
+/** Records a step of Manual mode as rounds, from the states that the run had and the messages that it sent. */
 import type { Action, Flight } from "@chronik/core/sim";
 import type { FlightView, WorldView } from "@chronik/core/view";
 import { flightView } from "@chronik/core/view/parts";
 import { INBOX_FRACTION } from "../../ui/scenes/marks/flightProgress.ts";
+import type { Round } from "./protocol.ts";
 import type { Replay } from "./replay.ts";
-
-export interface Round {
-  /** Its flights all travel from its time to `endUs`. One that moves to or from an inbox has `isInInbox`. */
-  readonly view: WorldView;
-  readonly endUs: number;
-  /** Whether the election timers run during it. */
-  readonly hasTimers: boolean;
-}
 
 /** The state between two rounds, and every message of the step as it was then. */
 interface Boundary {
