@@ -12,7 +12,11 @@ function countingMembers(): { roster: GroupMembers; reads: { count: number } } {
   const reads = { count: 0 };
   const protocols = [{ name: "range", metadata: NO_BYTES }];
   for (let at = 0; at < SIZE; at++) {
-    const member = { memberId: `member-${at}`, groupInstanceId: `host-${at}`, protocols } as Member;
+    const member = {
+      memberId: `member-${at}`,
+      groupInstanceId: `host-${at}`,
+      protocols,
+    } as unknown as Member;
     const get = (_: Member, field: keyof Member): unknown => {
       reads.count++;
       return member[field];

@@ -38,7 +38,7 @@ const CASES: Readonly<Record<string, Case>> = {
     Object.entries(DIMENSIONS).map(([name, dimension]) => [name, comparison(name, dimension)]),
   ),
   large: {
-    what: "20,000 partitions, created and failed over with the default timeouts",
+    what: "20,000 partitions, created, failed over and restarted with the default timeouts",
     run: (onCluster) => onCluster("large", createAndFailOver),
   },
   idle: {
@@ -161,12 +161,7 @@ async function stepsAt(
   const writes = await session.measure("write", () => write(session, WRITES));
   const idling = await session.measure("idling", () => sleep(IDLE_MS));
   const failover = await failOver(session, resume);
-  const restart = await session.measure("restart", async () => {
-    await session.brokers.startBroker(session.down!);
-    session.down = null;
-    await session.untilReplicated();
-    await resume();
-  });
+  const restart = await restartDown(session, resume);
   return {
     creation: creation.cpuMs,
     write: writes.cpuMs / WRITES,
@@ -197,6 +192,15 @@ async function failOver(session: Session, resume?: () => Promise<unknown>): Prom
   });
 }
 
+function restartDown(session: Session, resume?: () => Promise<unknown>): Promise<Cost> {
+  return session.measure("restart", async () => {
+    await session.brokers.startBroker(session.down!);
+    session.down = null;
+    await session.untilReplicated();
+    await resume?.();
+  });
+}
+
 async function createAndFailOver(session: Session): Promise<void> {
   const print = (step: string, { cpuMs, wallMs }: Cost): void =>
     console.log(
@@ -205,6 +209,7 @@ async function createAndFailOver(session: Session): Promise<void> {
   const create = (): Promise<unknown> => DIMENSIONS.partitions.create(session, 20_000);
   print("creation", await session.measure("creation", create));
   print("failover", await failOver(session));
+  print("restart", await restartDown(session));
 }
 
 async function idleWithPartitions(session: Session): Promise<void> {
