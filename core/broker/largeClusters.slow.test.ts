@@ -120,6 +120,25 @@ test("a failover of 2,000 partitions proposes a limited number of commands per s
   expect(Math.max(...counts.values())).toBe(PROPOSALS_PER_STEP_MAX);
 });
 
+test("a leader has a limited number of ISR expansions in flight when a follower returns", () => {
+  const cluster = clusterWith(1, 2_000, true);
+  const topics = topicRequest("more", 2_000, 3).topics;
+  send(cluster, { api: "createTopics", topics, timeoutMs, validateOnly: false });
+  const failed = (cluster.controller.id % 3) + 1;
+  cluster.kill(failed);
+  cluster.run(3_000_000);
+  cluster.restart(failed);
+  cluster.run(5_000_000);
+  const counts = new Map<string, number>();
+  for (const { node, atUs, event } of cluster.events) {
+    if (event.kind === "isrProposed" && event.cause === "caughtUp")
+      counts.set(`${node} ${atUs}`, (counts.get(`${node} ${atUs}`) ?? 0) + 1);
+  }
+  expect(Math.max(...counts.values())).toBe(PROPOSALS_PER_STEP_MAX);
+  const { partitions } = cluster.controller.metadata;
+  expect([...partitions.values()].filter(({ isr }) => isr.length < 3)).toEqual([]);
+});
+
 test("a new partition next to 2,000 others is replicated without delay", () => {
   const cluster = clusterWith(1, 2_000);
   send(cluster, topicRequest("new", 1, 3));

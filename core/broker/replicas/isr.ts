@@ -1,6 +1,7 @@
 import { assert } from "../../base/assert.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import type { PartitionsContext } from "../context.ts";
+import { PROPOSALS_PER_STEP_MAX } from "../consensus/proposer.ts";
 import { leaderProposed } from "../event.ts";
 import { waitsPerFullFetch } from "./fullFetches.ts";
 import { mayJoinIsr, raiseHighWatermark } from "./highWatermark.ts";
@@ -15,6 +16,8 @@ import type { Busy } from "./partitionChanges.ts";
 export class IsrKeeper {
   readonly #context: PartitionsContext;
   readonly #unsettled: Busy<LedPartition>;
+  /** The partitions whose expansions may still be in flight, oldest first. */
+  readonly #expanding = new Set<LedPartition>();
 
   constructor(context: PartitionsContext) {
     const { changes, led } = context.partitions;
@@ -95,8 +98,20 @@ export class IsrKeeper {
     if (!mayJoinIsr(this.#context.state.metadata, replica, brokerEpoch)) return;
     if (logEndOffset < led.log.highWatermark || logEndOffset < led.epochStartOffset) return;
     if (this.#isLagging(led, progress)) return;
+    if (!this.#mayExpand()) return;
+    this.#expanding.delete(led);
+    this.#expanding.add(led);
     const grown = replicas.filter((one) => one === replica || isr.includes(one));
     this.#propose(led, grown, `n${replica} has caught up`);
+  }
+
+  /** Thousands of expansions would outlast their retry interval and be repeated, so the rest wait for a later fetch. */
+  #mayExpand(): boolean {
+    for (const led of this.#expanding) {
+      if (this.#isChangeInFlight(led)) break;
+      this.#expanding.delete(led);
+    }
+    return this.#expanding.size < PROPOSALS_PER_STEP_MAX;
   }
 
   /**
