@@ -230,7 +230,7 @@ export class Player {
     // A step's sentence appears with its result.
     if (motion === undefined) this.#updateSentence();
     const nowUs = motion?.nowUs ?? this.#shownUs;
-    const runs = this.#timeRuns() || motion?.round.hasTimers === false;
+    const runs = this.#timeRuns() || motion !== undefined;
     const frame = { runs, changes: this.#store.isChanged() };
     // While time is paused, listeners are called only when something has changed.
     if (runs || frame.changes || nowUs !== this.#frames.nowUs()) this.#frames.emit(nowUs, frame);

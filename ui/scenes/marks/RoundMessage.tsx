@@ -1,9 +1,11 @@
 import { flightLabel } from "@chronik/core/view";
 import type { FlightView } from "@chronik/core/view";
+import { range } from "d3-array";
 import { useRef } from "react";
 import type { ReactNode } from "react";
 import { usePage } from "../../pageContext.ts";
 import { useMotion } from "../../shared/hooks/useMotion.ts";
+import { useTrack } from "../../shared/track.ts";
 import type { Route } from "../cluster/lanes.ts";
 import { Tip } from "../cluster/Moving.tsx";
 import { useSceneBox } from "../sceneBox.ts";
@@ -14,6 +16,8 @@ import { Message } from "./Message.tsx";
 
 /** The text size at which a message has its size in the Lab. */
 const SHAPE_TEXT = 10;
+/** A route bends only at its middle and at the inbox, which are among these steps. */
+const ROUTE_STEPS = 20;
 
 /** Keeps the last of the messages that would be drawn on top of each other. */
 export function distinctFlights(flights: readonly FlightView[]): FlightView[] {
@@ -41,10 +45,12 @@ export function RoundMessage(props: RoundMessageProps): ReactNode {
   const layer = useRef<SVGSVGElement>(null);
   const [isLost, isHeld] = [flight.lostAtUs !== null, flight.heldAtUs !== null];
   const hue = messageHue(kind);
-  useMotion((nowUs) => {
-    const { x, y } = route(flightProgress(flight, nowUs, Infinity)?.fraction ?? 1);
-    layer.current?.style.setProperty("transform", `translate(${x | 0}px, ${y | 0}px)`);
+  const transforms = range(ROUTE_STEPS + 1).map((at) => {
+    const { x, y } = route(at / ROUTE_STEPS);
+    return `translate(${Math.round(x)}px, ${Math.round(y)}px)`;
   });
+  const moveTo = useTrack(layer, transforms);
+  useMotion((nowUs) => moveTo(flightProgress(flight, nowUs, Infinity)?.fraction ?? 1));
   const target = isHeld && {
     tabIndex: 0,
     "data-ref": `message:${id}`,
@@ -61,7 +67,7 @@ export function RoundMessage(props: RoundMessageProps): ReactNode {
         <Message {...{ kind, answer, refused, isLost }} />
         {isLost || degrees === undefined ? null : <Tip degrees={degrees} offset={9} hue={hue} />}
       </g>
-      {texts.length === 0 ? null : (
+      {texts.length === 0 || textWidth < 3 * small ? null : (
         <g style={{ color: `var(--message-${hue})` }} aria-hidden="true">
           <Label
             {...(degrees === undefined
@@ -73,7 +79,7 @@ export function RoundMessage(props: RoundMessageProps): ReactNode {
             tone={isLost || refused ? "bad" : undefined}
             isStrong
           >
-            <Fitting texts={isLost ? ["lost"] : [...texts, ""]} />
+            <Fitting texts={isLost ? ["lost"] : texts} />
           </Label>
         </g>
       )}

@@ -79,11 +79,12 @@ async function openStage(browser: Browser, origin: string, address: string): Pro
 
 /** Runs in the page. Measures from the key until the next slide, or the first frame of its motion, has been rendered. */
 async function timePress(key: string): Promise<number> {
-  const shown = (): string => document.querySelector(".stage-screen")!.innerHTML;
+  const shown = (): string =>
+    [...document.querySelectorAll("h1, .stage-picture")].map((one) => one.innerHTML).join();
+  const before = shown();
   const startMs = performance.now();
   document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
-  const loading = shown();
-  while (shown() === loading) await new Promise(requestAnimationFrame);
+  while (shown() === before) await new Promise(requestAnimationFrame);
   await new Promise((resolve) => setTimeout(resolve));
   return performance.now() - startMs;
 }
