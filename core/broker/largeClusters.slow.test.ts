@@ -4,6 +4,7 @@ import { ConfigOperation, ConfigResourceType, ErrorCode, NO_TOPIC_ID } from "../
 import type { ClientRequest } from "../wire/index.ts";
 import { PROPOSALS_PER_STEP_MAX } from "./consensus/proposer.ts";
 import { PRODUCTION_BROKER_CONFIG } from "./productionConfig.ts";
+import { EXPANSIONS_IN_FLIGHT_MAX } from "./replicas/isr.ts";
 import { produceResult, TestCluster, topicRequest } from "./testing/testCluster.ts";
 
 const timeoutMs = 10_000;
@@ -134,7 +135,7 @@ test("a leader has a limited number of ISR expansions in flight when a follower 
     if (event.kind === "isrProposed" && event.cause === "caughtUp")
       counts.set(`${node} ${atUs}`, (counts.get(`${node} ${atUs}`) ?? 0) + 1);
   }
-  expect(Math.max(...counts.values())).toBe(PROPOSALS_PER_STEP_MAX);
+  expect(Math.max(...counts.values())).toBe(EXPANSIONS_IN_FLIGHT_MAX);
   const { partitions } = cluster.controller.metadata;
   expect([...partitions.values()].filter(({ isr }) => isr.length < 3)).toEqual([]);
 });

@@ -1,13 +1,15 @@
 import { assert } from "../../base/assert.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import type { PartitionsContext } from "../context.ts";
-import { PROPOSALS_PER_STEP_MAX } from "../consensus/proposer.ts";
 import { leaderProposed } from "../event.ts";
 import { waitsPerFullFetch } from "./fullFetches.ts";
 import { mayJoinIsr, raiseHighWatermark } from "./highWatermark.ts";
 import { NOT_CAUGHT_UP } from "./ledPartition.ts";
 import type { FollowerProgress, LedPartition } from "./ledPartition.ts";
 import type { Busy } from "./partitionChanges.ts";
+
+/** Thousands of expansions would outlast their retry interval and be repeated, so the rest wait for a later fetch. */
+export const EXPANSIONS_IN_FLIGHT_MAX = 1_000;
 
 /**
  * Maintains the in-sync replicas of the partitions that this broker leads. Every change is proposed
@@ -105,13 +107,12 @@ export class IsrKeeper {
     this.#propose(led, grown, `n${replica} has caught up`);
   }
 
-  /** Thousands of expansions would outlast their retry interval and be repeated, so the rest wait for a later fetch. */
   #mayExpand(): boolean {
     for (const led of this.#expanding) {
       if (this.#isChangeInFlight(led)) break;
       this.#expanding.delete(led);
     }
-    return this.#expanding.size < PROPOSALS_PER_STEP_MAX;
+    return this.#expanding.size < EXPANSIONS_IN_FLIGHT_MAX;
   }
 
   /**
