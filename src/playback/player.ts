@@ -114,10 +114,10 @@ export class Player {
   /** Sends a command that may move the playhead. With `moves`, its rounds play before its result shows. */
   jump(command: Command, moves = false): void {
     this.finishMotion();
-    this.#awaitsMotion = moves && !prefersReducedMotion();
     this.#drag = null;
     this.#jumping = true;
     this.send(command);
+    this.#awaitsMotion = moves && !this.#port().idle() && !prefersReducedMotion();
   }
 
   /** Sends a command that leaves the playhead where it is. */
