@@ -35,8 +35,6 @@ interface Details {
   readonly lookedAt: LookedAt;
 }
 
-const NO_DETAILS: Details = { inspected: null, lookedAt: { disk: null, partition: null } };
-
 /** Scrubbing shows the exact state if it takes at most this many events to simulate. */
 const SCRUB_EVENTS_MAX = 400;
 /** A replay keeps exact keyframes before this many of its last actions. */
@@ -75,7 +73,7 @@ export class Playhead {
   #compared: Replay | null = null;
   /** The partition whose Raft group new worlds follow. */
   followed: string | null = null;
-  #details = NO_DETAILS;
+  #details: Details = { inspected: null, lookedAt: { disk: null, partition: null } };
   /** The outcome of the last command. It is cleared once a frame has reported it. */
   notice: Notice | null = null;
 
@@ -92,6 +90,11 @@ export class Playhead {
   get inPast(): boolean {
     const { endUs, isLive } = this.#branches.current;
     return isLive || this.nowUs < endUs;
+  }
+
+  /** Two worlds in the same state give the same view if they were created with the same key. */
+  get viewKey(): string {
+    return JSON.stringify([this.followed, this.#details]);
   }
 
   /** Whether the world has yet to reach the exact keyframe that is shown. */
@@ -182,9 +185,13 @@ export class Playhead {
     this.#showAhead(keyframe);
   }
 
-  /** Shows the end of the branch as another world has simulated it, without any selected details. */
+  /** Shows the end of the branch as another world has simulated it. */
   showEnd(picture: Picture): void {
-    this.#showAhead({ picture, actions: this.#branches.current.run.actions, details: NO_DETAILS });
+    this.#showAhead({
+      picture,
+      actions: this.#branches.current.run.actions,
+      details: this.#details,
+    });
   }
 
   #showAhead(keyframe: ExactKeyframe): void {
@@ -342,7 +349,7 @@ export class Playhead {
   }
 
   /** A world at time 0 that the playhead does not keep. */
-  createReplay(run: Run, { inspected, lookedAt } = NO_DETAILS): Replay {
+  createReplay(run: Run): Replay {
     const { followed, roles } = this;
     const replay = new Replay(
       run,
@@ -352,13 +359,13 @@ export class Playhead {
       followed,
       roles,
     );
-    replay.inspect(inspected);
-    replay.lookAt(lookedAt);
+    replay.inspect(this.#details.inspected);
+    replay.lookAt(this.#details.lookedAt);
     return replay;
   }
 
   #startReplay(branch: Branch): Replay {
-    const replay = this.createReplay(branch.run, this.#details);
+    const replay = this.createReplay(branch.run);
     this.#use(replay);
     return replay;
   }

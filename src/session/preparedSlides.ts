@@ -1,11 +1,10 @@
 import type { Action, Run } from "@chronik/core/sim";
 import type { Picture } from "./keyframes.ts";
-import type { Steps } from "./playhead.ts";
+import type { Playhead, Steps } from "./playhead.ts";
 import type { Round, SlidePoint } from "./protocol.ts";
 import type { Replay } from "./replay.ts";
 import { RoundRecorder } from "./rounds.ts";
 import { adopt } from "./scriptedRun.ts";
-import type { Roles } from "./scriptedRun.ts";
 
 interface PreparedSlide {
   readonly picture: Picture;
@@ -17,33 +16,26 @@ interface PreparedSlide {
 export class PreparedSlides {
   /** The slides to prepare while the session has no command, most likely first. */
   upcoming: readonly SlidePoint[] = [];
-  readonly #createReplay: (run: Run) => Replay;
-  readonly #roles: Roles;
+  readonly #playhead: Playhead;
   readonly #known = new Map<string, PreparedSlide>();
-  #world: { readonly run: Run; readonly replay: Replay } | null = null;
+  #world: { readonly run: Run; readonly replay: Replay; readonly viewKey: string } | null = null;
   /** A command interrupts this work, and may be waiting for it. */
   #unfinished: { readonly key: string; readonly steps: Steps } | null = null;
 
-  constructor(createReplay: (run: Run) => Replay, roles: Roles) {
-    this.#createReplay = createReplay;
-    this.#roles = roles;
+  constructor(playhead: Playhead) {
+    this.#playhead = playhead;
   }
 
-  /** Call when the followed group changes, because views describe one group. */
-  clear(): void {
-    this.#known.clear();
-    this.upcoming = [];
-    this.#world = null;
-    this.#unfinished = null;
+  get hasWork(): boolean {
+    return this.upcoming.some((point) => !this.#known.has(this.#keyOf(point)));
   }
 
   *prepareUpcoming(): Steps {
-    for (; this.upcoming.length > 0; this.upcoming = this.upcoming.slice(1))
-      yield* this.prepare(this.upcoming[0]!);
+    for (const point of this.upcoming) yield* this.prepare(point);
   }
 
   *prepare(point: SlidePoint): Generator<undefined, PreparedSlide> {
-    const key = JSON.stringify([point.run, point.atUs, point.movesFromUs]);
+    const key = this.#keyOf(point);
     while (!this.#known.has(key)) {
       if (this.#unfinished?.key !== key)
         this.#unfinished = { key, steps: this.#simulate(key, point) };
@@ -53,15 +45,21 @@ export class PreparedSlides {
     return this.#known.get(key)!;
   }
 
+  #keyOf({ run, atUs, movesFromUs }: SlidePoint): string {
+    return JSON.stringify([run, atUs, movesFromUs, this.#playhead.viewKey]);
+  }
+
   *#simulate(key: string, point: SlidePoint): Steps {
     const { atUs, movesFromUs = atUs } = point;
-    const run = adopt(point, this.#world?.run ?? null, this.#roles);
+    const { roles, viewKey } = this.#playhead;
+    const run = adopt(point, this.#world?.run ?? null, roles);
     const isOnTheWay =
       this.#world?.run.options === run.options &&
+      this.#world.viewKey === viewKey &&
       this.#world.replay.nowUs <= movesFromUs &&
       this.#world.replay.canFollow(run.actions);
-    const replay = isOnTheWay ? this.#world!.replay : this.#createReplay(run);
-    this.#world = { run, replay };
+    const replay = isOnTheWay ? this.#world!.replay : this.#playhead.createReplay(run);
+    this.#world = { run, replay, viewKey };
     yield* runTo(replay, run.actions, movesFromUs);
     const recorder = movesFromUs < atUs ? new RoundRecorder(replay) : null;
     yield* runTo(replay, run.actions, atUs, () => recorder?.watch(run.actions));

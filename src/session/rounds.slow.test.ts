@@ -119,12 +119,16 @@ test("shows a prepared slide without simulating, and it equals the slide's link"
   const at = SLIDES.findIndex(({ chapter }) => chapter.name === "safety");
   const page = openedAt(at);
   page.ask({ kind: "prepare", slides: [at + 1, at - 1].map(pointOf) });
+  // The table requests these details once it is on screen.
+  const lookAt = { kind: "lookAt", what: { partition: raftGroup } } as const;
+  page.ask(lookAt);
   for (const to of [at + 1, at - 1]) {
     const count = page.messages.length;
     page.send({ kind: "reach", ...pointOf(to) });
     page.slice();
     expect(page.messages.slice(count)).toMatchObject([{ kind: "frame", exact: true }]);
     const linked = openedAt(to);
+    linked.ask(lookAt);
     expect(page.frame.traceHash).toBe(linked.frame.traceHash);
     // A finished write has the term of the first view that listed it.
     expect({ ...page.world, writes: [] }).toEqual({ ...linked.world, writes: [] });

@@ -4,6 +4,7 @@ import type { ReactNode } from "react";
 import type { Spot } from "../../controls/gesture/nearest.ts";
 import { useList } from "../../shared/hooks/useList.ts";
 import { messageNoun, shortTitle } from "../board/labels.ts";
+import { routeOf } from "../cluster/lanes.ts";
 import type { Route } from "../cluster/lanes.ts";
 import { INBOX_FRACTION } from "../marks/flightProgress.ts";
 import { distinctFlights, RoundMessage } from "../marks/RoundMessage.tsx";
@@ -28,6 +29,7 @@ export function LogRound({ picture: { rows }, layout }: LogParts): ReactNode {
   const yOf = (name: string): number =>
     (layout.rowYs[rowOf(name)] ?? height - layout.cellHeight) + layout.cellHeight / 2;
   const inboxX = layout.isStacked ? width / 2 : layout.notes.x + small;
+  const walls = layout.cutYs.map((y) => [0, width].map((x) => ({ x, y })));
   return flights.map((flight, lane) => {
     // The lanes start on the right, where they cover the fewest entries.
     const x = flight.isInInbox ? left : right - (flights.length - lane) * laneWidth;
@@ -36,7 +38,11 @@ export function LogRound({ picture: { rows }, layout }: LogParts): ReactNode {
       <RoundMessage
         key={flight.id}
         flight={flight}
-        route={flight.isInInbox ? throughInbox(from, { ...to, x: inboxX }, to) : line(from, to)}
+        route={
+          flight.isInInbox
+            ? throughInbox(from, { ...to, x: inboxX }, to)
+            : routeOf([from, to], walls)
+        }
         texts={textsOf(flight)}
         textWidth={laneWidth - 1.8 * small}
       />
