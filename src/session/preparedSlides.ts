@@ -61,8 +61,11 @@ export class PreparedSlides {
     const replay = isOnTheWay ? this.#world!.replay : this.#playhead.createReplay(run);
     this.#world = { run, replay, viewKey };
     yield* runTo(replay, run.actions, movesFromUs);
-    const recorder = movesFromUs < atUs ? new RoundRecorder(replay) : null;
-    yield* runTo(replay, run.actions, atUs, () => recorder?.watch(run.actions));
+    let recorder: RoundRecorder | undefined;
+    yield* runTo(replay, run.actions, atUs, () => {
+      if (recorder !== undefined) recorder.watch(run.actions);
+      else if (!replay.isSettled(run.actions)) recorder = new RoundRecorder(replay);
+    });
     this.#known.set(key, { rounds: recorder?.finish() ?? [], picture: replay.picture() });
   }
 }

@@ -107,6 +107,11 @@ test("draws the deliveries of every step of the lectures, and each message only 
     page.ask({ kind: "reach", ...pointOf(at) });
     const trips = roundsOf(page).flatMap((round) => round.trips);
     if (slide.step.act.script.includes("deliver")) expect.soft(trips, name).not.toEqual([]);
+    const [first] = roundsOf(page);
+    if (first?.trips.length === 0 && !first.hasTimers)
+      expect
+        .soft(first.view.nowUs, `${name} starts idle`)
+        .toBeGreaterThan(SLIDES[at - 1]!.atUs + 1);
     const covered = new Map<number, number>();
     for (const { flight, from, to } of trips) {
       expect.soft(from, name).toBe(covered.get(flight.id) ?? from);
