@@ -171,7 +171,8 @@ test("closes the client that has read nothing the longest when responses exceed 
   const limit = { bytes: 8_000_000 };
   slow.on("data", ({ length }: Buffer) => (read += length) >= limit.bytes && slow.pause());
   await expect.poll(() => read).toBeGreaterThanOrEqual(limit.bytes);
-  await request();
+  // Closing a client frees as much memory as this response takes, so `request` would not notice it.
+  await open(frames(1));
   await expect.poll(() => left).toEqual([2]);
   expect(logged).toEqual([expect.stringMatching(/Unread responses.*queued\.max\.response\.bytes/)]);
   limit.bytes = Infinity;
