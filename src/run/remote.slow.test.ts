@@ -129,6 +129,14 @@ test("never skips a question, however quickly Forward is pressed", async () => {
   }
 });
 
+test("is busy while a press waits for the worker", async () => {
+  await start("?chapter=election&step=4");
+  settle();
+  app.dispatch({ kind: "lookAt", what: { partition: "orders-0" } });
+  app.dispatch({ kind: "stage", move: "forward" });
+  expect(app.store.getState().playback.isActing).toBe(true);
+});
+
 test("plays a step of the Lab's Manual mode, and finishes it before the next one", async () => {
   await start("?scenario=paper-manual");
   app.dispatch({ kind: "act", action: { kind: "timeOut", node: 2 } });

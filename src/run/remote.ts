@@ -83,6 +83,7 @@ export class Remote {
     player.finishMotion();
     if (move === "forward" && isUnseen) return true;
     const { world, playback } = store.pending();
+    if (!isIdle() && !playback.isActing) store.changePlayback({ isActing: true });
     if (!isIdle() || playback.isActing) return false;
     const target = targetOf(move, this.#run, world!);
     if (target !== null) this.#go(target, move === "forward");

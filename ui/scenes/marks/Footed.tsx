@@ -1,5 +1,7 @@
 import { useMemo } from "react";
 import type { ReactNode } from "react";
+import { useView } from "../../pageContext.ts";
+import { isOnStage } from "../../route.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
 import { SceneBoxContext, textSize, useSceneBox } from "../sceneBox.ts";
 
@@ -15,7 +17,8 @@ interface FootedProps {
 export function Footed(props: FootedProps): ReactNode {
   const { footer, heightMin, heightMax = Infinity, children } = props;
   const box = useSceneBox();
-  const [ref, size] = useSize<HTMLDivElement>({ width: 0, height: 0 });
+  // A projector must not show a scrollbar for the frame in which the footer grows.
+  const [ref, size] = useSize<HTMLDivElement>({ width: 0, height: 0 }, useView(isOnStage));
   const room = box.height - size.height - 1;
   const height = Math.floor(Math.max(heightMin * box.text, Math.min(heightMax * box.text, room)));
   const rest = useMemo(() => ({ ...box, height }), [box, height]);
