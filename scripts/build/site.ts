@@ -41,7 +41,7 @@ export function site(root: string, address: string | undefined): Plugin {
             property("og:description", DESCRIPTION),
             property("og:url", home),
             property("og:image", `${home}preview.png`),
-            property("og:image:alt", "Five brokers, one powered off and one isolated"),
+            property("og:image:alt", "Five brokers during a Raft election"),
           ],
   };
 }
