@@ -84,12 +84,18 @@ export class WalWriter {
   #isOnReserve = false;
   /** False after a write failed for lack of space, until `retry`. */
   #canRetry = true;
+  // A record is buffered, then issued to the disk, and then durable, so durable <= issued <= last. The other
+  // two counters note the caller's requests, and are also at most `#lastSequence`.
+  /** The last record in the log, which may still be buffered. */
   #lastSequence: number;
-  /** The last record that may not be part of a preamble. */
-  #appendedSequence: number;
+  /** The last record that was handed to the disk. Moves back if the disk turns out to be full. */
   #issuedSequence: number;
-  #syncSequence: number;
+  /** The last record that a completed sync covers. */
   #durableSequence: number;
+  /** The last record that `requestSync` covers. Writes are synced until it is durable. */
+  #syncSequence: number;
+  /** The last record from `append` or from recovery. Only preambles follow it. */
+  #appendedSequence: number;
   #inFlight: WalWrite | null = null;
   #failure: string | null = null;
 

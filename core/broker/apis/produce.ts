@@ -1,3 +1,15 @@
+/**
+ * The write path. Every produce request takes the same steps, regardless of `acks`:
+ *
+ * 1. `#appendPartition` looks up the leader and validates the batch.
+ * 2. `#append` adds it to the leader's log, or `#propose` hands it to the partition's Raft group.
+ * 3. The request waits in `pending`, because a broker never blocks.
+ * 4. `completePending` responds once the records are on the leader's disk or replicated (`acknowledgement`).
+ *
+ * Two detours follow these steps in the file: a transaction's records wait for their coordinator before step 1
+ * (`#handlePartition`), and a broker that is not the leader may relay the records instead of step 2 (`#forward`).
+ */
+
 import { assert, required } from "../../base/assert.ts";
 import { NO_BYTES } from "../../base/bytes.ts";
 import { NO_NODE } from "../../base/ids.ts";
@@ -46,13 +58,27 @@ import type { ServingContext } from "./servingContext.ts";
 import { WaitingRequests } from "./waitingRequests.ts";
 
 /**
- * The write path. Every produce request takes the same steps, regardless of `acks`:
- *
- * 1. `#appendPartition` looks up the leader and validates the batch.
- * 2. `#append` adds it to the leader's log, or `#propose` hands it to the partition's Raft group.
- * 3. The request waits in `pending`, because a broker never blocks.
- * 4. `completePending` responds once the records are on the leader's disk or replicated (`acknowledgement`).
+ * Returns the result for appended records, or null while it is unknown. With acks=1 the leader must have
+ * persisted them. With acks=all the high watermark must have passed them; if too few replicas are in sync by
+ * then, the records stay in the log but the client gets an error.
  */
+export function acknowledgement(
+  led: LedPartition | undefined,
+  acks: 1 | -1,
+  { leaderEpoch, lastOffset }: { readonly leaderEpoch: LeaderEpoch; readonly lastOffset: Offset },
+): ErrorCode | null {
+  // If another broker was the leader in between, the records may have been truncated.
+  const isHeld = led !== undefined && led.leadsSinceEpoch <= leaderEpoch;
+  if (!isHeld || leaderEpoch > led.leaderEpoch) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  // lesson failover-and-acks, 2 lines
+  const end = acks === 1 ? led.log.durableEndOffset : led.log.highWatermark;
+  if (end <= lastOffset) return null;
+  assert(end <= led.log.logEndOffset, "An acknowledged record is in the leader's log.");
+  const isTooFew = acks === -1 && led.isUnderMinIsr;
+  return isTooFew ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : ErrorCode.NONE;
+}
+
+/** Handles Produce requests, with the steps above in order. */
 export class Produce {
   readonly #context: ServingContext;
   readonly #waiting: WaitingRequests<PendingProduce>;
@@ -96,46 +122,6 @@ export class Produce {
     });
     this.#verifications?.send();
     return partitions;
-  }
-
-  /** Appends one partition's records, which first have to be verified if they are part of a transaction. */
-  #handlePartition(
-    origin: Origin,
-    request: ProduceRequest,
-    requested: ProducePartition,
-  ): PendingProducePartition {
-    const { topic, partition, records } = requested;
-    const header = transactionalHeaderOf(records);
-    const isVerified = header !== null && header.producerId >= 0 && !isInternalTopic(topic);
-    const led = isVerified ? ledLogFor(this.#context, topic, partition, -1) : null;
-    if (header === null || led === null || typeof led === "number") {
-      const result = this.#appendPartition(origin, request, requested);
-      return this.#decided(origin, request, requested, result);
-    }
-    const { log, leaderEpoch } = led;
-    const waits = { kind: "coordinator" } as const;
-    const one = { topic, partition, key: log.key, waits, baseOffset: -1, errorCode: null };
-    const finish = (verified: Guard | Rejection): boolean => {
-      const result =
-        typeof verified === "number"
-          ? this.#appendPartition(origin, request, requested, verified)
-          : { ...verified, isValidated: false };
-      const decided = this.#decided(origin, request, requested, result);
-      Object.assign(one, decided);
-      log.noteChange();
-      this.#context.partitions.mayCompleteRequests = true;
-      return decided.errorCode === null;
-    };
-    const sender = {
-      transactionalId: required(
-        request.transactionalId,
-        "A transactional batch without a transactional id has been rejected.",
-      ),
-      apiVersion: versionOf(origin, request),
-    };
-    this.#verifications ??= new Verifications(this.#context);
-    this.#verifications.admit({ log, leaderEpoch, header, ...sender, finish });
-    return one;
   }
 
   /**
@@ -381,6 +367,46 @@ export class Produce {
     return uncommitted().reduce((sum, one) => sum + one.uncommittedBytes, 0) > bytesMax;
   }
 
+  /** Calls `#appendPartition`, but for a transaction's records only after its coordinator has verified them. */
+  #handlePartition(
+    origin: Origin,
+    request: ProduceRequest,
+    requested: ProducePartition,
+  ): PendingProducePartition {
+    const { topic, partition, records } = requested;
+    const header = transactionalHeaderOf(records);
+    const isVerified = header !== null && header.producerId >= 0 && !isInternalTopic(topic);
+    const led = isVerified ? ledLogFor(this.#context, topic, partition, -1) : null;
+    if (header === null || led === null || typeof led === "number") {
+      const result = this.#appendPartition(origin, request, requested);
+      return this.#decided(origin, request, requested, result);
+    }
+    const { log, leaderEpoch } = led;
+    const waits = { kind: "coordinator" } as const;
+    const one = { topic, partition, key: log.key, waits, baseOffset: -1, errorCode: null };
+    const finish = (verified: Guard | Rejection): boolean => {
+      const result =
+        typeof verified === "number"
+          ? this.#appendPartition(origin, request, requested, verified)
+          : { ...verified, isValidated: false };
+      const decided = this.#decided(origin, request, requested, result);
+      Object.assign(one, decided);
+      log.noteChange();
+      this.#context.partitions.mayCompleteRequests = true;
+      return decided.errorCode === null;
+    };
+    const sender = {
+      transactionalId: required(
+        request.transactionalId,
+        "A transactional batch without a transactional id has been rejected.",
+      ),
+      apiVersion: versionOf(origin, request),
+    };
+    this.#verifications ??= new Verifications(this.#context);
+    this.#verifications.admit({ log, leaderEpoch, header, ...sender, finish });
+    return one;
+  }
+
   /**
    * Rejects records for a partition that this broker does not lead, or forwards them if `forwardProduce` is
    * set.
@@ -493,27 +519,6 @@ export class Produce {
   disconnected(connection: number): void {
     this.#waiting.disconnected(connection);
   }
-}
-
-/**
- * Returns the result for appended records, or null while it is unknown. With acks=1 the leader must have
- * persisted them. With acks=all the high watermark must have passed them; if too few replicas are in sync by
- * then, the records stay in the log but the client gets an error.
- */
-export function acknowledgement(
-  led: LedPartition | undefined,
-  acks: 1 | -1,
-  { leaderEpoch, lastOffset }: { readonly leaderEpoch: LeaderEpoch; readonly lastOffset: Offset },
-): ErrorCode | null {
-  // If another broker was the leader in between, the records may have been truncated.
-  const isHeld = led !== undefined && led.leadsSinceEpoch <= leaderEpoch;
-  if (!isHeld || leaderEpoch > led.leaderEpoch) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-  // lesson failover-and-acks, 2 lines
-  const end = acks === 1 ? led.log.durableEndOffset : led.log.highWatermark;
-  if (end <= lastOffset) return null;
-  assert(end <= led.log.logEndOffset, "An acknowledged record is in the leader's log.");
-  const isTooFew = acks === -1 && led.isUnderMinIsr;
-  return isTooFew ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : ErrorCode.NONE;
 }
 
 /** A produce request that is waiting to be acknowledged. */

@@ -67,6 +67,11 @@ function readyOrder(): readonly ReadyStage[] {
   return ["send", "persist", "sendAfter", "apply", "advance"];
 }
 
+/** True from the stage "persist" until the loop has seen that the Ready's records are durable. */
+function isAwaitingDisk({ sequence, isDurable }: OpenReady): boolean {
+  return sequence !== NOT_WRITTEN && !isDurable;
+}
+
 /**
  * The Ready loop performs the disk writes, message sends and state machine updates that Raft requests, in the
  * order that Raft requires. Only one Ready is open at a time. Ticks, messages and proposals are still
@@ -173,7 +178,7 @@ export class ReadyLoop {
   #runStage(open: OpenReady): boolean {
     const { ready, stage } = open;
     // lesson the-ready-loop
-    if (open.sequence !== NOT_WRITTEN && !open.isDurable) return this.#noteDurable(open);
+    if (isAwaitingDisk(open)) return this.#noteDurable(open);
     if (this.#stagesDone === this.#order.length) return this.#close(open);
     if (this.#held.has(stage)) return false;
     switch (stage) {

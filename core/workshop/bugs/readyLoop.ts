@@ -131,11 +131,7 @@ export const READY_LOOP_BUGS: readonly (FamousBug | DescribedBug)[] = [
     about:
       "After `advance()`, Raft drops its own copy of the Ready’s entries and reads them from storage. They must be there by then.",
     hunks: [
-      [
-        `${LOOP}##runStage`,
-        "\n  if (open.sequence !== NOT_WRITTEN && !open.isDurable) return this.#noteDurable(open);",
-        "",
-      ],
+      [`${LOOP}##runStage`, "\n  if (isAwaitingDisk(open)) return this.#noteDurable(open);", ""],
     ],
     note: "This line waits for the write, and then hands the entries to Raft’s storage. Chronik’s Raft checks for them in `advance()`; raft-rs does not.",
     rule: "A broker with a healthy disk never stops",
