@@ -375,6 +375,18 @@ export interface BrokerHost {
   scramUsers(): ReadonlyMap<string, readonly ScramCredentialInfo[]>;
 }
 
+/**
+ * Whether the broker has the behavior that real clients need, which stored runs of the playground do not expect.
+ * The option is `strictConfigs`, but none of these differences concerns configs:
+ *
+ * - The broker serves no client until it has caught up with a controller.
+ * - New topics are placed by load, and CreateTopics waits for a Raft group's first leader.
+ * - Periodic preferred leader elections include Raft groups.
+ * - Metadata names a controller or a leader only if it also lists that broker, unless no broker has registered.
+ */
+export const servesRealClients = ({ strictConfigs }: BrokerConfig): boolean =>
+  strictConfigs === true;
+
 /** Whether CheckQuorum is on now. */
 export const hasCheckQuorum = (config: Pick<BrokerConfig, "checkQuorum" | "controls">): boolean =>
   config.controls?.checkQuorum ?? config.checkQuorum;

@@ -6,6 +6,7 @@ import { WalWriter } from "../wal/index.ts";
 import type { Request } from "../wire/index.ts";
 import { isForController } from "./apis/forwarding/forwardedRequest.ts";
 import type { Clock } from "./clock.ts";
+import { servesRealClients } from "./config.ts";
 import type { BrokerConfig } from "./config.ts";
 import { defaultsUpdater } from "./topicDefaults.ts";
 import { Generations } from "./consensus/generations.ts";
@@ -199,8 +200,8 @@ export class BrokerNode {
   get servesClients(): boolean {
     // A standalone node is its own controller, and has all of the metadata on its disk.
     if (this.isCaughtUp || this.readyLoop === null) return true;
-    const { strictConfigs, controls, id } = this.context.config;
-    return strictConfigs !== true || controls?.earlyServers?.has(id) === true;
+    const { config } = this.context;
+    return !servesRealClients(config) || config.controls?.earlyServers?.has(config.id) === true;
   }
 
   /** Like Kafka, the broker serves no client before it has caught up, because a client would trust stale metadata. */

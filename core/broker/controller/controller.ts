@@ -22,6 +22,7 @@ import type {
 } from "../../metadata/index.ts";
 import { changedRows, rowsOf } from "../../metadata/table.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
+import { servesRealClients } from "../config.ts";
 import type { BrokerHeartbeatRequest } from "../../wire/index.ts";
 import { PROPOSALS_PER_STEP_MAX, Proposer } from "../consensus/proposer.ts";
 import type { BrokerContext } from "../context.ts";
@@ -287,7 +288,7 @@ export class Controller {
     const replicationFactor = replicationFactorOf(metadata, of);
     const members = memberIds(metadata);
     // Stored runs depend on every topic starting at the first member, with all replicas in sync.
-    const isAdaptive = this.#context.config.strictConfigs === true;
+    const isAdaptive = servesRealClients(this.#context.config);
     let spread: NodeId[][] | null = null;
     let isComplete = true;
     for (let partition = 0; partition < partitionCount; partition++) {
@@ -356,7 +357,7 @@ export class Controller {
     let count = 0;
     for (const of of metadata.partitions.values()) {
       // Stored runs depend on a Raft group keeping the leader that it has elected.
-      if (of.group !== 0 && config.strictConfigs !== true) continue;
+      if (of.group !== 0 && !servesRealClients(config)) continue;
       const command = preferredLeader(metadata, of);
       if (command === null || command.leader === of.transferee) continue;
       if (++count > PROPOSALS_PER_STEP_MAX) {

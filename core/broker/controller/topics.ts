@@ -2,6 +2,7 @@ import { isAlive, isElectingFirstLeader, NO_TOPIC_ID, partitionKey } from "../..
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type { CreatableTopic, CreateTopicsRequest } from "../../wire/index.ts";
+import { servesRealClients } from "../config.ts";
 import type { BrokerConfig } from "../config.ts";
 import { Proposer } from "../consensus/proposer.ts";
 import { CREATIONS_IN_FLIGHT_MAX } from "./controller.ts";
@@ -179,7 +180,7 @@ export class Topics {
 function creationResult(
   topic: ProposedTopic,
   metadata: ClusterMetadata,
-  { strictConfigs }: BrokerConfig,
+  config: BrokerConfig,
 ): TopicResult | null {
   const { spec, topicId } = topic;
   const known = metadata.topics.get(spec.topic);
@@ -196,7 +197,7 @@ function creationResult(
     const of = metadata.partitions.get(partitionKey(spec.topic, topic.nextPartition));
     if (of === undefined || !isAlive(metadata, of.leader)) return null;
     // Stored runs depend on a response that does not wait for a Raft group's first election.
-    if (strictConfigs === true && isElectingFirstLeader(metadata, of)) return null;
+    if (servesRealClients(config) && isElectingFirstLeader(metadata, of)) return null;
   }
   return { spec, topicId };
 }

@@ -9,6 +9,7 @@ import {
 } from "../../../metadata/index.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../../../wire/index.ts";
 import type { MetadataPartition, MetadataTopic } from "../../../wire/index.ts";
+import { servesRealClients } from "../../config.ts";
 import { lookUpLeadership } from "../partitions/leadership.ts";
 import type { ServingContext } from "../servingContext.ts";
 
@@ -46,8 +47,7 @@ function describePartition(
     "A served partition must have a leader epoch.",
   );
   // Stored runs in Manual mode name messages by number, so their simulated clients must send the same ones.
-  const isManual =
-    config.strictConfigs !== true && config.controls?.manualGroups?.has(group) === true;
+  const isManual = !servesRealClients(config) && config.controls?.manualGroups?.has(group) === true;
   // A fenced broker leads until it is replaced, but Metadata no longer lists its address.
   const isOffline = isManual ? leader === NO_NODE : !isAlive(metadata, leader);
   return {
