@@ -1,4 +1,16 @@
-/** Direct access to a process's streams. Unlike Node.js's pipes, which are sockets, FIFOs can be opened as `/dev/stdin`. */
+/**
+ * Direct access to a process's streams. Unlike Node.js's pipes, which are sockets, FIFOs can be opened as `/dev/stdin`.
+ *
+ * `read` is in one of three states:
+ *
+ * - Idle: it blocks on stdout, until the process writes or the pipe thread wakes it. Every `POLL_MS`, that thread
+ *   calls `wakeReader`, which writes `MARK` to stdout if the shared flag `isReading` is set.
+ * - Busy: the process may be waiting for stdin or stderr, which blocking would delay, so it polls stdout.
+ * - Exited: the pipe thread has reported the exit, so it returns the rest of stdout, and then the exit.
+ *
+ * If an idle or busy read finds no text, it checks the pipe thread's mailbox for the exit. It sleeps there if
+ * stdout did not make it wait.
+ */
 import { spawnSync } from "node:child_process";
 import {
   closeSync,
@@ -64,7 +76,6 @@ export function openFifos(pipes: Mailbox, prefix: string): Transport | null {
         if (count === null) return { kind: "stdinClosed" };
       }
       if (exit !== undefined) return readFifo(polledStdout) || exit;
-      // Blocking on stdout would delay a process that waits for one of the other FIFOs.
       const isBusy = unsent !== null || stderrInStep + stderrInPreviousStep >= FIFO_BYTES_MIN;
       Atomics.store(alarm.isReading, 0, 1);
       const text = readFifo(isBusy ? polledStdout : stdout);
