@@ -2,7 +2,14 @@ import { playStory } from "@chronik/core/sim/stories";
 import { explain } from "@chronik/core/view";
 import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
-import { FIGURE_7, FIGURE_8, byHand, emptyLogs } from "../../core/sim/paperScripts.ts";
+import {
+  DELIVER,
+  FIGURE_7,
+  FIGURE_8,
+  byHand,
+  emptyLogs,
+  timeOut,
+} from "../../core/sim/paperScripts.ts";
 import { scriptedRun } from "../../core/sim/story/scriptedRun.ts";
 import { keyEvents } from "../../ui/controls/time/eventSearch.ts";
 import { formatScenarioFile } from "../share/story.ts";
@@ -10,11 +17,9 @@ import { createBaseWorld } from "./createWorld.ts";
 import { describeMessage } from "./describeMessage.ts";
 import { Replay } from "./replay.ts";
 
-const DELIVER = "deliverInbox orders-0";
-const timeOut = (node: string) => `timeOut ${node} raftGroup=orders-0`;
 const then = (script: string, ...lines: string[]) =>
   script + lines.map((line) => `\n${line}\nrun 200ms`).join("");
-const ELECTED = byHand(5, timeOut("n1"), Array(6).fill(DELIVER));
+const ELECTED = byHand(5, timeOut(1), Array(6).fill(DELIVER));
 const RECORD = "produce orders 0 key=z value=1 node=n1";
 const COMPACTED = then(
   ELECTED,
@@ -50,27 +55,27 @@ function preview(replay: Replay, node: string) {
 }
 
 test.each([
-  ["vote request would be granted", byHand(5, timeOut("n1")), "n2", "+term +vote +upToDate!"],
+  ["vote request would be granted", byHand(5, timeOut(1)), "n2", "+term +vote +upToDate!"],
   [
     "vote request would be rejected",
-    byHand(5, timeOut("n1"), timeOut("n2")),
+    byHand(5, timeOut(1), timeOut(2)),
     "n2",
     "+term -vote! upToDate",
   ],
-  ["vote request would be rejected", then(FIGURE_8, timeOut("n4")), "n3", "+term +vote -upToDate!"],
+  ["vote request would be rejected", then(FIGURE_8, timeOut(4)), "n3", "+term +vote -upToDate!"],
   [
     "vote request would be ignored",
-    then(ELECTED, "setCheckQuorum on", timeOut("n2")),
+    then(ELECTED, "setCheckQuorum on", timeOut(2)),
     "n3",
     "-lease! term vote upToDate",
   ],
   [
     "pre-vote request would be granted",
-    byHand(5, "setPreVote on", timeOut("n1")),
+    byHand(5, "setPreVote on", timeOut(1)),
     "n2",
     "+term +vote +upToDate!",
   ],
-  ["vote would make n1 the leader", byHand(3, timeOut("n1"), DELIVER), "n1", "+term +tally!"],
+  ["vote would make n1 the leader", byHand(3, timeOut(1), DELIVER), "n1", "+term +tally!"],
   [
     "append would fail the consistency check",
     FIGURE_7,
@@ -91,7 +96,7 @@ test.each([
   ],
   [
     "append would be rejected for its stale term",
-    then(FIGURE_8, timeOut("n3")),
+    then(FIGURE_8, timeOut(3)),
     "n3",
     "-term! consistency conflict store follow",
   ],
@@ -139,7 +144,7 @@ test.each([
 });
 
 test("labels no departure when a stale append is rejected, as in Figure 2", () => {
-  const { response, departures } = preview(play(then(ELECTED, RECORD, timeOut("n2"))), "n2");
+  const { response, departures } = preview(play(then(ELECTED, RECORD, timeOut(2))), "n2");
   expect([response, departures]).toEqual([{ term: 2, success: false }, []]);
 });
 

@@ -1,12 +1,11 @@
 import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
-import { FIGURE_7, FIGURE_8, byHand, emptyLogs } from "../../core/sim/paperScripts.ts";
+import { DELIVER, FIGURE_7, FIGURE_8, byHand, emptyLogs } from "../../core/sim/paperScripts.ts";
 import { scriptedRun } from "../../core/sim/story/scriptedRun.ts";
 import { membership } from "../lessons/lectures/membership.ts";
 import { safety } from "../lessons/lectures/safety.ts";
 import { Replay } from "./replay.ts";
 
-const DELIVER = "deliverInbox orders-0";
 const QUIET = `${DELIVER} untilQuiet=true\nrun 2s`;
 const to = (node: number) => `${DELIVER} node=n${node}`;
 const on = (line: string) => `${line} raftGroup=orders-0`;

@@ -1,12 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { scaled } from "../../base/testScale.contract.ts";
-import { FIGURE_7, FIGURE_8, byHand } from "../paperScripts.ts";
+import { DELIVER, FIGURE_7, FIGURE_8, byHand, timeOut } from "../paperScripts.ts";
 import { scriptedRun } from "../story/scriptedRun.ts";
 import { World } from "../world/world.ts";
 
 const raftGroup = "orders-0";
-const DELIVER = "deliverInbox orders-0";
-const timeOut = (node: string) => `timeOut ${node} raftGroup=orders-0`;
 const steps = (...lines: string[]) => lines.map((line) => `\n${line}\nrun 200ms`).join("");
 
 function play(script: string, seed = 1) {
@@ -53,8 +51,8 @@ describe.each(Array.from({ length: scaled(20) }, (_, at) => at + 1))("with seed 
     "dropInbox orders-0",
     "kill n1",
     "restart n5\nrun 4s",
-    timeOut("n5"),
-    timeOut("n5"),
+    timeOut(5),
+    timeOut(5),
     ...Array(8).fill(DELIVER),
   );
 
@@ -77,7 +75,7 @@ describe.each(Array.from({ length: scaled(20) }, (_, at) => at + 1))("with seed 
 });
 
 test("stops the timers, and releases every held message when it ends", () => {
-  const { world, rafts, held } = play(byHand(5, timeOut("n1"), "run 30s"));
+  const { world, rafts, held } = play(byHand(5, timeOut(1), "run 30s"));
   expect(rafts.map(({ term }) => term)).toEqual([1, 0, 0, 0, 0]);
   expect(held()).toHaveLength(4);
   world.act({ kind: "setManual", raftGroup, on: false });
@@ -88,7 +86,7 @@ test("stops the timers, and releases every held message when it ends", () => {
 });
 
 test("returns a delayed message to the end of its inbox", () => {
-  const { world, held } = play(byHand(5, timeOut("n1")));
+  const { world, held } = play(byHand(5, timeOut(1)));
   const { id } = held()[0]!;
   world.act({ kind: "delayMessage", message: id, byUs: 1_000 });
   world.runUntil(world.nowUs + 2_000);
@@ -96,7 +94,7 @@ test("returns a delayed message to the end of its inbox", () => {
 });
 
 test("loses a message that is delivered over a cut link or to a node that is off", () => {
-  const { world } = play(`${byHand(5, "cut n2", "kill n3")}\n${timeOut("n1")}`);
+  const { world } = play(`${byHand(5, "cut n2", "kill n3")}\n${timeOut(1)}`);
   const requests = () =>
     world.flights().filter(({ payload }) => payload.kind === "raft" && payload.group > 0);
   while (requests().length === 0) world.stepTimestamp();
@@ -107,7 +105,7 @@ test("loses a message that is delivered over a cut link or to a node that is off
 test("holds a stage and takes a snapshot in the named group only", () => {
   const script = byHand(
     5,
-    timeOut("n1"),
+    timeOut(1),
     Array(6).fill(DELIVER),
     "snapshot n1 raftGroup=orders-0",
     "holdStage n1 persist on raftGroup=orders-0",

@@ -1,14 +1,11 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { GroupReads } from "../../broker/consensus/groupReads.ts";
+import { DELIVER, DROP, deliverTo, timeOut } from "../paperScripts.ts";
 import { scriptedRun } from "../story/scriptedRun.ts";
 import { World } from "../world/world.ts";
 
 const raftGroup = "orders-0";
-const DELIVER = "deliverInbox orders-0";
-const DROP = "dropInbox orders-0";
 const rounds = (count: number) => Array<string>(count).fill(DELIVER);
-const to = (...nodes: number[]) => nodes.map((node) => `${DELIVER} node=n${node}`);
-const timeOut = (node: number) => `timeOut n${node} raftGroup=orders-0`;
 const read = (node: number, mode: string) => `readRecord n${node} ${mode} raftGroup=orders-0`;
 const send = (node: number, key: string) => `produce orders 0 key=${key} value=1 node=n${node}`;
 
@@ -31,7 +28,7 @@ function play(steps: (string | string[])[], options = "checkQuorum=false") {
 }
 
 /** n3 leads term 2 and has committed record b. n1 has heard nothing of it. */
-const DEPOSED = [timeOut(3), to(2, 3, 2, 3), send(3, "b"), to(2, 3), DROP].flat();
+const DEPOSED = [timeOut(3), deliverTo(2, 3, 2, 3), send(3, "b"), deliverTo(2, 3), DROP].flat();
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { plainText } from "../../base/richText.ts";
 import { CauseLog, World } from "../../sim/index.ts";
-import { byHand, emptyLogs, FIGURE_8 } from "../../sim/paperScripts.ts";
+import { byHand, DELIVER, emptyLogs, FIGURE_8 } from "../../sim/paperScripts.ts";
 import { SCENARIOS } from "../../sim/scenarios.ts";
 import { scriptedRun } from "../../sim/story/scriptedRun.ts";
 import type { ExplainedFact, Explanation } from "../model/why.ts";
@@ -264,7 +264,6 @@ test("blames each lost vote request on the action that emptied its inbox", () =>
 });
 
 describe("in the paper's scenario", () => {
-  const DELIVER = "deliverInbox orders-0";
   const ELECTED = ["timeOut n1 raftGroup=orders-0", ...Array<string>(4).fill(DELIVER)];
   const SEND = "produce orders 0 key=a value=1";
 
@@ -390,7 +389,8 @@ test("says so if a cause is older than the kept history", () => {
 
 test("explains every event of the event list", () => {
   const { run, viewAtUs } = SCENARIOS.find(({ name }) => name === "five-in-trouble")!;
-  const [causes, projector] = [new CauseLog(), new Projector()];
+  const causes = new CauseLog();
+  const projector = new Projector();
   const world = new World(run(3860), { causes, onEvent: projector.onEvent });
   world.runUntil(viewAtUs!);
   const { events } = projector.project(world);

@@ -1,3 +1,4 @@
+import { isLinkCut } from "@chronik/core/base";
 import type { FlightView } from "@chronik/core/view";
 import { greatest, groups } from "d3-array";
 import type { ReactNode } from "react";
@@ -39,7 +40,7 @@ export function RingRound({ layout, names }: RingRoundProps): ReactNode {
   );
   const messages = flights.map((flight) => {
     const walls = cuts
-      .filter(({ nodes }) => nodes.includes(flight.from) !== nodes.includes(flight.to))
+      .filter((cut) => isLinkCut({ cuts: [cut] }, flight.from, flight.to))
       .map(({ wall }) => wall);
     const route = routeOf(laneFor(flight), walls);
     return (
