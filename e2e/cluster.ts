@@ -21,6 +21,7 @@ export type { Acks, NewRecord, TopicOptions } from "./fixture/clients.ts";
 export type { DiskFault, MessageRef, Stage } from "./fixture/faults.ts";
 export type { Fault, FaultOptions } from "./fixture/requestFaults.ts";
 export type { RaftMembers, RaftMessage, RaftRead, Verdict } from "./fixture/raft.ts";
+export type { Pending, ProduceResult, ReadBackResult } from "./fixture/results.ts";
 export type { StepUnit } from "./fixture/run.ts";
 export type { Why, WhyQuestion, WhyStep } from "./fixture/why.ts";
 

@@ -27,8 +27,13 @@ test("the logs are unchanged after all nodes lose power", async ({ cluster }) =>
   await cluster.open();
   await cluster.runFast();
   const leader = await cluster.partitionLeader("orders-1");
-  await cluster.produce({ to: leader, partition: "orders-1", key: "k1", value: "kept" });
-  await expect(cluster.requests().first()).toContainText("offset 0");
+  const write = await cluster.produce({
+    to: leader,
+    partition: "orders-1",
+    key: "k1",
+    value: "kept",
+  });
+  expect((await write.result()).offset).toBe(0);
   await cluster.pauseTime();
   const before = await logs(cluster);
   expect(before[0]!.length).toBeGreaterThan(4);
@@ -46,8 +51,8 @@ test("the logs are unchanged after all nodes lose power", async ({ cluster }) =>
   await cluster.resumeTime();
   await expect(cluster.leaderGlyph()).toBeVisible();
   await expect.poll(() => cluster.partitionLeader("orders-1")).toMatch(/^n/);
-  await cluster.readBack("orders-1");
-  await expect(cluster.requests().first()).toContainText("kept");
+  const read = await cluster.readBack("orders-1");
+  expect((await read.result()).records).toEqual([{ offset: 0, key: "k1", value: "kept" }]);
 });
 
 test("a flipped bit is detected on restart, and the node can be repaired", async ({ cluster }) => {
@@ -87,15 +92,20 @@ test("a node with a wiped disk goes out of service, and rejoins with every recor
   await cluster.open();
   await cluster.runFast();
   const leader = await cluster.partitionLeader("orders-0");
-  await cluster.produce({ to: leader, partition: "orders-0", key: "k1", value: "kept" });
-  await expect(cluster.requests().first()).toContainText("offset 0");
+  const write = await cluster.produce({
+    to: leader,
+    partition: "orders-0",
+    key: "k1",
+    value: "kept",
+  });
+  expect((await write.result()).offset).toBe(0);
 
   await cluster.wipeDisk(leader);
   await expect(cluster.node(leader)).toHaveAccessibleName(/ without power .*, disk wiped/);
   await cluster.restart(leader);
   await expectReplaced(cluster, leader);
-  await cluster.readBack("orders-0");
-  await expect(cluster.requests().first()).toContainText("k1=kept");
+  const read = await cluster.readBack("orders-0");
+  expect((await read.result()).records).toEqual([{ offset: 0, key: "k1", value: "kept" }]);
 });
 
 test("a disk that cannot be replaced names the group that needs it, and the fix", async ({
@@ -135,8 +145,8 @@ test("a node with an outdated disk stays out of service until a majority can rep
   await expect(restore).toBeHidden();
   await page.keyboard.press("Tab");
   await cluster.backUpDisk(follower);
-  await cluster.produce({ partition: "orders-0", key: "k1", value: "kept" });
-  await expect(cluster.requests().first()).toContainText("offset 0");
+  const write = await cluster.produce({ partition: "orders-0", key: "k1", value: "kept" });
+  expect((await write.result()).offset).toBe(0);
 
   await cluster.kill(third);
   await cluster.showDisk(follower);
@@ -150,8 +160,8 @@ test("a node with an outdated disk stays out of service until a majority can rep
 
   await cluster.restart(third);
   await expectReplaced(cluster, follower);
-  await cluster.readBack("orders-0");
-  await expect(cluster.requests().first()).toContainText("k1=kept");
+  const read = await cluster.readBack("orders-0");
+  expect((await read.result()).records).toEqual([{ offset: 0, key: "k1", value: "kept" }]);
 });
 
 test("the Disk scene shows a loading state, and its controls do not move", async ({

@@ -1,4 +1,5 @@
-import { expect, test } from "./cluster.ts";
+import { readFileSync } from "node:fs";
+import { Cluster, expect, test } from "./cluster.ts";
 
 /** Tests the published fixture in window sizes and embeddings that the other specs do not use. */
 
@@ -155,11 +156,26 @@ test("a wrong call throws its reason, and later calls still work", async ({ clus
   await expect(cluster.node(2)).toHaveAccessibleName(/without power/);
 });
 
+test("the guide lists every method that is not deprecated", () => {
+  const methodsOf = (type: object): string[] =>
+    type === Object.prototype
+      ? []
+      : [...Object.getOwnPropertyNames(type), ...methodsOf(Object.getPrototypeOf(type))];
+  const unlisted =
+    /^(constructor|play|command|pauseNode|resumeNode|tearNextWrite|failNextSync|cutOff|healAll)$/;
+  const methods = methodsOf(Cluster.prototype).filter((name) => !unlisted.test(name));
+  const guide = readFileSync(new URL("../docs/playwright.md", import.meta.url), "utf8");
+  const table = /^## Methods$[^]*?^(\|[^]*?)^$/m.exec(guide)![1]!;
+  expect(table.match(/(?<=`)\w+(?=`)/g)!.toSorted()).toEqual(methods.toSorted());
+});
+
 test("the names of earlier releases still work", async ({ cluster, page }) => {
   await cluster.open();
   await cluster.runFast();
   await cluster.createTopic({ topic: "payments", partitions: 1, copies: 2, minIsr: 1 });
   await expect(cluster.partition("payments-0")).toHaveAccessibleName(/in sync n\d, n\d$/);
+  const sent: Promise<void> = cluster.produce({ partition: "payments-0", value: "v" });
+  await sent;
   await cluster.pause();
   await cluster.pauseNode("n1");
   await expect(cluster.node("n1")).toHaveAccessibleName(/paused/);

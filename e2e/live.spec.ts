@@ -29,6 +29,8 @@ test("a live cluster can be watched, controlled and rewound while it keeps runni
   await clients.getByRole("button", { name: "Start producer" }).click();
   const running = clients.getByRole("list", { name: "Running clients" }).getByRole("listitem");
   await expect(running.filter({ hasText: /acknowledged [1-9]/ })).toBeVisible();
+  const write = await cluster.produce({ topic: "orders", value: "from the page" });
+  expect((await write.result()).state).toBe("acknowledged");
 
   const leader = await cluster.leader();
   await cluster.kill(leader.name);

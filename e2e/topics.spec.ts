@@ -6,14 +6,10 @@ const ADDRESS = "?seed=1042&paused=1";
 
 test("produces a record and reads it back", async ({ cluster }) => {
   await cluster.open(ADDRESS);
-  await cluster.produce({ partition: "orders-1", key: "k1", value: "paid" });
-  await cluster.runUntil(async () =>
-    /offset 0/.test((await cluster.requests().first().textContent()) ?? ""),
-  );
-  await cluster.readBack("orders-1");
-  await cluster.runUntil(async () =>
-    /paid/.test((await cluster.requests().first().textContent()) ?? ""),
-  );
+  const write = await cluster.produce({ partition: "orders-1", key: "k1", value: "paid" });
+  expect((await write.result()).offset).toBe(0);
+  const read = await cluster.readBack("orders-1");
+  expect((await read.result()).records).toEqual([{ offset: 0, key: "k1", value: "paid" }]);
   await expectReplayed(cluster);
 });
 
@@ -128,10 +124,8 @@ test("a single node runs without Raft", async ({ cluster, page }) => {
   await expect(cluster.nodes()).toHaveCount(1);
   await cluster.showPanel("Partitions");
   await cluster.runUntil(async () => (await cluster.partition("orders-2").count()) > 0);
-  await cluster.produce({ partition: "orders-1", key: "k1", value: "paid" });
-  await cluster.runUntil(async () =>
-    /offset 0/.test((await cluster.requests().first().textContent()) ?? ""),
-  );
+  const write = await cluster.produce({ partition: "orders-1", key: "k1", value: "paid" });
+  expect((await write.result()).offset).toBe(0);
 });
 
 test("a replica removed from the ISR with the form rejoins automatically", async ({

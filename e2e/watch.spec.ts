@@ -78,7 +78,8 @@ test("with --allow-changes the page can produce, consume and administer a real b
     replicationFactor: 1,
     minInsyncReplicas: 1,
   });
-  await cluster.produce({ partition: "parcels-0", key: "k1", value: "sent" });
+  const write = await cluster.produce({ partition: "parcels-0", key: "k1", value: "sent" });
+  await expect(write.result()).rejects.toThrow("Use requests() instead.");
   await expect(cluster.requests().first()).toContainText("offset 0");
   await cluster.readBack("parcels-0");
   await expect(cluster.requests().first()).toContainText("k1=sent");

@@ -31,6 +31,11 @@ export class Messages {
     addEventListener("chronik:raft", (event) => {
       (event as CustomEvent<(world: unknown) => void>).detail(store.pending().world);
     });
+    addEventListener("chronik:operations", (event) => {
+      const { world, realBrokers } = store.pending();
+      // The view of real brokers has requests, but does not follow them across retries.
+      if (realBrokers == null) (event as CustomEvent<(world: unknown) => void>).detail(world);
+    });
     addEventListener("chronik:message", (event) => {
       event.preventDefault();
       this.#queue.push((event as CustomEvent<Query>).detail);

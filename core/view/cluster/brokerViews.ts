@@ -23,6 +23,7 @@ import { PartitionViews } from "./partitionView.ts";
 import { pendingViews } from "./requests/pendingView.ts";
 import { RecordReader } from "./recordReader.ts";
 import { PartitionDetails } from "./records/partitionDetails.ts";
+import { ReadBacks } from "./records/readBacks.ts";
 import { SentRecords } from "./records/sentRecords.ts";
 import { payloadFacts } from "./requests/requestFacts.ts";
 import { adminTarget, plainRequest, RequestViews } from "./requests/requestView.ts";
@@ -59,6 +60,7 @@ export class BrokerViews {
   readonly #losses: Losses;
   readonly #details: PartitionDetails;
   readonly #sent = new SentRecords();
+  readonly #readBacks = new ReadBacks();
   readonly #writtenLogs = new WrittenLogs();
   readonly #clients = new ClientViews();
   readonly #external = new ExternalClientViews();
@@ -163,6 +165,7 @@ export class BrokerViews {
       lookups: scene.context.lookups.map((lookup) => cached(this.#lookups, lookup, lookupView)),
       losses,
       sent: this.#sent.of(history, losses),
+      readBacks: this.#readBacks.of(history),
       partitionDetails: this.#details.of(drawn, world),
       groups: groupViews(processes, scene.partitions, this.#commits),
       assignments: this.#assignments.of([changes.at(-1)], () => recentAssignments(changes)),

@@ -1,6 +1,6 @@
 import type { AssignmentChange } from "../../sim/client/history.ts";
 import type { InspectionView } from "./inspection.ts";
-import type { PartitionDetailView, SentRecordView } from "./partitionDetail.ts";
+import type { PartitionDetailView, ReadBackView, SentRecordView } from "./partitionDetail.ts";
 import type { RequestFaultView } from "./requestFault.ts";
 import type { ExternalProducerView, TransactionsView } from "./transaction.ts";
 
@@ -16,6 +16,8 @@ export interface BrokerPartView {
   readonly losses: readonly LossView[];
   /** The most recent records that the interactive client sent, oldest first. */
   readonly sent: readonly SentRecordView[];
+  /** The interactive client's most recent reads, oldest first. */
+  readonly readBacks?: readonly ReadBackView[];
   /** The partitions selected by `LookedAt.drawn`, keyed by name. */
   readonly partitionDetails: Readonly<Record<string, PartitionDetailView>>;
   readonly groups: readonly GroupView[];

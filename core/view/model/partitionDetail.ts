@@ -32,6 +32,20 @@ export interface SentRecordView {
   readonly isLost: boolean;
 }
 
+/** The interactive client's read of a partition from its beginning, across all attempts. */
+export interface ReadBackView {
+  /** The id of the client's operation. */
+  readonly id: number;
+  /** "failed" means that the client gave up. */
+  readonly state: "waiting" | "done" | "failed";
+  /** The receiver of the last fetch; null while the read is waiting, and if no fetch is known. */
+  readonly from: string | null;
+  /** Kafka's name for the error in the response to that fetch; otherwise null. */
+  readonly errorName: string | null;
+  /** Empty while the read is waiting. */
+  readonly records: readonly Pick<RecordView, "offset" | "key" | "value">[];
+}
+
 /** The history and the readers of a partition. */
 export interface PartitionDetailView {
   /** The latest committed change of the partition's leader or ISR. */

@@ -37,6 +37,23 @@ test("reports the fate of each sent record", () => {
   ]);
 });
 
+test("reports the outcome of each read, also of a partition that is not drawn", () => {
+  const script = `consume orders 0
+    consume orders 1 node=n1
+    run 200ms
+    kill n1
+    consume orders 0 node=n1
+    run 4s
+    consume orders 1`;
+  const { readBacks } = played(`${script}\nrun 1us`, { disk: null, partition: null })();
+  expect(readBacks).toMatchObject([
+    { state: "done", from: "n1", errorName: null, records: [{ offset: 0, key: "a", value: "1" }] },
+    { state: "failed", from: "n1", errorName: "NOT_LEADER_OR_FOLLOWER", records: [] },
+    { state: "failed", from: "n1", errorName: null, records: [] },
+    { state: "waiting", from: null },
+  ]);
+});
+
 describe("after an unclean election", () => {
   const ELECTED = `startConsumer c2 orders
     kill n2
