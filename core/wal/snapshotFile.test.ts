@@ -50,11 +50,11 @@ const at = (group: number, entry: number): SnapshotFile => ({
 });
 const fileOf = (snapshot: SnapshotFile): [string, Uint8Array] => [
   snapshotFileName(snapshot),
-  encodeSnapshot(snapshot),
+  encodeSnapshot(snapshot).next().value,
 ];
 
 test("a snapshot encodes to the expected bytes and decodes back", () => {
-  expect(Buffer.from(encodeSnapshot(SNAPSHOT)).toString("hex")).toBe(BYTES);
+  expect(Buffer.from(encodeSnapshot(SNAPSHOT).next().value).toString("hex")).toBe(BYTES);
   expect(decodeSnapshot(bytesOf(BYTES))).toEqual(SNAPSHOT);
 });
 

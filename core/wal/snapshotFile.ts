@@ -34,6 +34,7 @@ const VERSION = 1;
 /** "CHSN" in little endian. */
 const MAGIC = 0x4e53_4843;
 const CRC_BYTES = 4;
+export const SNAPSHOT_PIECE_BYTES = 8_388_608;
 
 const FILE_NAME = /^snapshot-(\d{10})-(\d{20})\.snap(\.tmp)?$/;
 const TEMPORARY_PART = 3;
@@ -56,8 +57,31 @@ export function snapshotOfFileName(file: string): Pick<SnapshotFile, "group" | "
   return { group: Number(name[1]), index: Number(name[2]) as Index };
 }
 
-export function encodeSnapshot({ group, index, term, members, data }: SnapshotFile): Uint8Array {
-  const writer = new ByteWriter("little", data.length + 256);
+/**
+ * Yields the file in pieces, and returns the last one, so that copying and checksumming a large snapshot does not
+ * delay a node's heartbeats.
+ */
+export function* encodeSnapshot(snapshot: SnapshotFile): Generator<Uint8Array, Uint8Array> {
+  const { data } = snapshot;
+  let crc = 0;
+  for (let from = 0; ; from += SNAPSHOT_PIECE_BYTES) {
+    const piece = data.subarray(from, from + SNAPSHOT_PIECE_BYTES);
+    const writer = new ByteWriter("little", piece.length + 256);
+    if (from === 0) writeHeader(writer, snapshot);
+    writer.bytes(piece);
+    crc = crc32c(writer.peek(), 0, writer.size, crc);
+    if (from + piece.length === data.length) {
+      writer.u32(crc);
+      return writer.peek();
+    }
+    yield writer.peek();
+  }
+}
+
+function writeHeader(
+  writer: ByteWriter,
+  { group, index, term, members, data }: SnapshotFile,
+): void {
   writer.u32(MAGIC);
   writer.u32(VERSION);
   writer.u32(group);
@@ -69,9 +93,6 @@ export function encodeSnapshot({ group, index, term, members, data }: SnapshotFi
   writeNodes(writer, members.votersOutgoing);
   writeNodes(writer, members.learnersNext);
   writer.u32(data.length);
-  writer.bytes(data);
-  writer.u32(crc32c(writer.peek()));
-  return writer.peek();
 }
 
 /** Decodes a snapshot, or returns the reason it is invalid. The snapshot's data is a view into `bytes`. */

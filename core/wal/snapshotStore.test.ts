@@ -1,7 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { InvariantError } from "../base/assert.ts";
 import { index, nodeId, term } from "../base/ids.ts";
-import { findSnapshots, snapshotFileName, temporaryFileName } from "./snapshotFile.ts";
+import {
+  findSnapshots,
+  SNAPSHOT_PIECE_BYTES,
+  snapshotFileName,
+  temporaryFileName,
+} from "./snapshotFile.ts";
 import type { SnapshotFile } from "./snapshotFile.ts";
 import { SnapshotStore } from "./snapshotStore.ts";
 import type { SnapshotProgress } from "./snapshotStore.ts";
@@ -51,6 +56,18 @@ function diskWith(...entries: number[]): PlainDisk {
 
 const files = (disk: PlainDisk) => [...disk.image().keys()];
 const found = (disk: PlainDisk) => findSnapshots(disk.image(), 0).snapshots;
+
+test.each([
+  [SNAPSHOT_PIECE_BYTES, 1],
+  [SNAPSHOT_PIECE_BYTES + 1, 2],
+])("a snapshot of %i bytes is written in %i pieces", (sizeBytes, pieceCount) => {
+  const disk = new PlainDisk();
+  const store = storeOn(disk);
+  const data = Buffer.alloc(sizeBytes, "snapshot!");
+  store.save({ ...snapshotAt(7), data });
+  expect(settle(store, disk)).toHaveLength(3 + pieceCount);
+  expect(data.equals(found(disk)[0]!.data)).toBe(true);
+});
 
 test("a save writes and syncs a temporary file, renames it and syncs the directory", () => {
   const disk = new PlainDisk();

@@ -24,7 +24,10 @@ const STEPS: readonly Step[] = ["create", "append", "rename", "syncDirectory"];
 
 interface Save {
   readonly snapshot: SnapshotFile;
+  readonly pieces: Iterator<Uint8Array, Uint8Array>;
   step: number;
+  /** Whether the step "append" must be repeated. */
+  hasMorePieces: boolean;
 }
 
 interface GroupFiles {
@@ -76,7 +79,7 @@ export class SnapshotStore {
     const { newestIndex } = this.#filesOf(snapshot.group);
     assert(this.#save === null, "a snapshot is already being saved");
     assert(snapshot.index >= newestIndex, "a saved snapshot must not be older than the latest one");
-    this.#save = { snapshot, step: 0 };
+    this.#save = { snapshot, pieces: encodeSnapshot(snapshot), step: 0, hasMorePieces: false };
   }
 
   /** Removes a deleted group's snapshots. Must not be called while one of them is being saved. */
@@ -129,7 +132,7 @@ export class SnapshotStore {
       this.#forgotten = "durable";
     const save = this.#save;
     if (save === null || operation.kind !== STEPS[save.step]) return { outcome: "completed" };
-    save.step++;
+    if (!save.hasMorePieces) save.step++;
     if (save.step < STEPS.length) return { outcome: "completed" };
     return this.#saved(save.snapshot);
   }
@@ -153,8 +156,12 @@ export class SnapshotStore {
     switch (kind) {
       case "create":
         return { kind, id, file };
-      case "append":
-        return { kind, id, file, bytes: encodeSnapshot(snapshot), sync: true };
+      case "append": {
+        const { value: bytes, done } = this.#save.pieces.next();
+        this.#save.hasMorePieces = done !== true;
+        // Syncing each piece keeps the log's syncs from waiting behind a whole snapshot.
+        return { kind, id, file, bytes, sync: true };
+      }
       case "rename":
         return { kind, id, file, to: snapshotFileName(snapshot) };
       case "syncDirectory":
