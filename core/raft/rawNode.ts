@@ -8,6 +8,7 @@ import { LEASE_NEEDS_CHECK_QUORUM } from "./config.ts";
 import type { RaftConfig } from "./config.ts";
 import { hup } from "./election.ts";
 import { NO_LIMIT_BYTES } from "./log/entrySize.ts";
+import { checkLeaderIsMember } from "./membership/joiner.ts";
 import { applyConfChange } from "./membership/membership.ts";
 import { isConfChange, isLocalThread, message } from "./message.ts";
 import type { ConfState, Entry, Message } from "./message.ts";
@@ -81,7 +82,7 @@ export class RawNode {
 
   /**
    * Starts or restarts a node from `config.storage`. To bootstrap a group, give every member an
-   * empty Storage with the same ConfState.
+   * empty Storage with the same ConfState. A node that joins later also starts with that ConfState.
    *
    * @throws InvariantError if the configuration is invalid or Storage is inconsistent, for example
    * when its hard state commits entries that are not stored.
@@ -213,10 +214,11 @@ export class RawNode {
    * the state machine and in its snapshots.
    *
    * @throws InvariantError with etcd's message if the change is illegal. With `disableConfChangeValidation`,
-   * the host must prevent this.
+   * the host must prevent this. Also throws if the result shows that this node joined with the wrong voters.
    */
   applyConfChange(change: ConfChange): ConfState {
     const confState = applyConfChange(this.#raft, change);
+    checkLeaderIsMember(this.#raft, this.lead, this.term);
     this.#reportChange(confState);
     return confState;
   }
@@ -353,7 +355,7 @@ export class RawNode {
    * kept by reference and must not be modified. If the result is "stepMalformed", see `malformedReason`.
    *
    * @throws InvariantError if the message reveals an invariant violation, for example when the leader commits
-   * an entry that this node acknowledged and then lost.
+   * an entry that this node acknowledged and then lost, or when this node joined with the wrong voters.
    */
   step(m: Message): StepResult {
     const problem = messageProblem(m);
@@ -372,6 +374,10 @@ export class RawNode {
       case "MsgReadIndexResp":
         if (!isFromThread && this.#raft.tracker.find(m.from) === undefined)
           return "stepPeerNotFound";
+        break;
+      case "MsgApp":
+      case "MsgHeartbeat":
+        checkLeaderIsMember(this.#raft, m.from, m.term);
         break;
       // A node sends these local messages only to itself, so reject any that arrive from the network.
       case "MsgHup":

@@ -65,6 +65,7 @@ const RULES = {
   "conf-change-illegal":
     "This membership change is illegal in the current configuration: reject it by setting its " +
     "node IDs to 0.",
+  "joined-wrong": "This node joined its group with the wrong initial membership.",
   // Calls to the node.
   "moved-while-ready-open":
     "The node was called while a Ready was open: queue inputs until the Ready is advanced.",
@@ -103,6 +104,7 @@ export type ContractRule = keyof typeof RULES;
 
 /** Maps the messages of Raft's own assertions to rules. The first match wins. */
 const RULE_BY_MESSAGE: readonly (readonly [RegExp, ContractRule])[] = [
+  [/A node that joins must start/, "joined-wrong"],
   [/^two accepted Ready/, "ready-taken-twice"],
   [/^advance without an open/, "no-open-ready"],
   [/^advance with a Ready other/, "ready-altered"],

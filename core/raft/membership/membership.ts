@@ -12,6 +12,7 @@ import {
   leavesJoint,
 } from "./confChange.ts";
 import type { ConfChange, ConfChangeV2 } from "./confChange.ts";
+import { JOINER_FIX } from "./joiner.ts";
 import { isConfChange } from "../message.ts";
 import type { ConfState, Entry } from "../message.ts";
 import type { Raft } from "../raft.ts";
@@ -98,7 +99,10 @@ function traceRefusal(r: Raft, change: ConfChangeV2, refusal: ConfChangeRefusal)
  */
 export function applyConfChange(r: Raft, change: ConfChange): ConfState {
   const result = changedConfig(r, asV2(change));
-  if ("error" in result) assert(false, result.error);
+  if ("error" in result) {
+    const hasVoters = r.tracker.voters.voters.length > 0;
+    assert(false, hasVoters ? result.error : `${result.error}. ${JOINER_FIX}`);
+  }
   r.switchToConfig(result);
   afterConfigSwitch(r);
   return toConfState(r.tracker.config);
