@@ -1,11 +1,7 @@
 /** Generates the traffic of one fuzzing connection to a broker. */
 import { nodeId, term } from "../../core/base/ids.ts";
 import { ADMIN_HANDSHAKE, handshakeOf } from "../../core/host/broker/net/handshake.ts";
-import {
-  jsonPeerFrame,
-  PEER_MAGIC,
-  sealJsonPeerFrame,
-} from "../../core/host/broker/net/peerFrame.ts";
+import { jsonPeerFrame, PEER_MAGIC, sealFrame } from "../../core/host/broker/net/peerFrame.ts";
 import {
   decodePeerMessage,
   encodePeerMessage,
@@ -69,7 +65,7 @@ function sometimes(chance: Chance, frame: Uint8Array): Uint8Array {
 
 function changed(chance: Chance, frame: Uint8Array): Uint8Array {
   const bytes = mutated(chance, frame, pick(chance, PEER_FRAMES), PEER_HEAD_BYTES);
-  const seal = hasValidChecksum(frame) ? sealPeerFrame : sealJsonPeerFrame;
+  const seal = hasValidChecksum(frame) ? sealPeerFrame : sealFrame;
   return bytes.length < PEER_HEAD_BYTES || chance.below(2) === 0 ? bytes : seal(bytes);
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import { hostAndPort } from "../broker/net/peerLinks.ts";
+import { hostAndPort } from "../broker/net/address.ts";
 import { runBroker } from "../broker/runBroker.ts";
 import type { RunningBroker } from "../broker/runBroker.ts";
 import type { SecurityOptions } from "../broker/security/security.ts";

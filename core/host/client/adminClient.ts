@@ -6,7 +6,7 @@ import { CommandError } from "../terminal/commandError.ts";
 import { ADMIN_HANDSHAKE } from "../broker/net/handshake.ts";
 import { connectToBroker } from "../broker/net/peerConnection.ts";
 import { jsonPeerFrame, readJsonPeerFrame } from "../broker/net/peerFrame.ts";
-import { hostAndPort } from "../broker/net/peerLinks.ts";
+import { hostAndPort } from "../broker/net/address.ts";
 import { NEEDS_TLS } from "../broker/security/brokerSocket.ts";
 import { NO_CREDENTIALS } from "../broker/security/security.ts";
 import type { Credentials } from "../broker/security/security.ts";

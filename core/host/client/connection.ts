@@ -15,7 +15,7 @@ import type {
   RequestOf,
   ResponseOf,
 } from "../../wire/index.ts";
-import { hostAndPort } from "../broker/net/peerLinks.ts";
+import { hostAndPort } from "../broker/net/address.ts";
 import {
   connectSocket,
   isUntrusted,

@@ -3,7 +3,7 @@ import type { ObservedBroker } from "../../broker/index.ts";
 import { ADMIN_HANDSHAKE, OBSERVE } from "../broker/net/handshake.ts";
 import { connectToBroker } from "../broker/net/peerConnection.ts";
 import { jsonPeerFrame, readJsonPeerFrame } from "../broker/net/peerFrame.ts";
-import { hostAndPort } from "../broker/net/peerLinks.ts";
+import { hostAndPort } from "../broker/net/address.ts";
 import type { Credentials } from "../broker/security/security.ts";
 
 /** The polling interval. */

@@ -2,7 +2,7 @@ import { formatCount } from "../../../base/format.ts";
 import { nodeId } from "../../../base/ids.ts";
 import type { Discovered } from "../brokerOptions.ts";
 import type { ClusterDescription } from "../net/handshake.ts";
-import { hostAndPort } from "../net/peerLinks.ts";
+import { hostAndPort } from "../net/address.ts";
 import type { HostValues } from "../settings/hostSettings.ts";
 import { forClients } from "../settings/listeners.ts";
 import type { Probe } from "./probe.ts";

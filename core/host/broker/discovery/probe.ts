@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import { ADMIN_HANDSHAKE } from "../net/handshake.ts";
 import type { ClusterDescription } from "../net/handshake.ts";
 import { connectToBroker } from "../net/peerConnection.ts";
-import { hostAndPort } from "../net/peerLinks.ts";
+import { hostAndPort } from "../net/address.ts";
 import type { Credentials } from "../security/security.ts";
 
 const HANDSHAKE_TIMEOUT_MS = 2_000;

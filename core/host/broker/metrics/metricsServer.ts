@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { Server, ServerResponse } from "node:http";
-import { hostAndPort } from "../net/peerLinks.ts";
+import { hostAndPort } from "../net/address.ts";
 import { CONTENT_TYPE } from "./exposition.ts";
 
 /** The data source that the server queries on each request. */

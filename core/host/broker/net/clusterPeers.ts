@@ -3,7 +3,7 @@ import type { Broker, BrokerInput } from "../../../broker/index.ts";
 import type { ClusterMetadata } from "../../../metadata/index.ts";
 import type { ClusterIdentity } from "../../storage/disk/identity.ts";
 import type { ClusterDescription } from "./handshake.ts";
-import { isAddress } from "./peerLinks.ts";
+import { isAddress } from "./address.ts";
 
 /** Tracks the addresses of the other brokers, and whether they belong to this broker's cluster. */
 export class ClusterPeers {

@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { identityProblem, incompatibilityOf, OWN_RELEASE, readHandshake } from "./handshake.ts";
 import type { HandshakeReceiver, Handshake, Proof, HandshakeResponse } from "./handshake.ts";
 import { readJsonPeerFrame } from "./peerFrame.ts";
-import { hostAndPort } from "./peerLinks.ts";
+import { hostAndPort } from "./address.ts";
 import { peerCertificateProblem } from "../security/brokerSocket.ts";
 import type { ScramServer } from "../security/scram.ts";
 import type { Security } from "../security/security.ts";

@@ -13,7 +13,7 @@ import type { ConnectionLimits } from "./connectionLimits.ts";
 import { OBSERVE, tooOld } from "./handshake.ts";
 import type { Handshake, HandshakeReceiver } from "./handshake.ts";
 import { jsonPeerFrame, PEER_MAGIC, readJsonPeerFrame } from "./peerFrame.ts";
-import { hostAndPort } from "./peerLinks.ts";
+import { hostAndPort } from "./address.ts";
 import { InboundHandshake } from "./inboundHandshake.ts";
 import { peerCertificateProblem } from "../security/brokerSocket.ts";
 import type { SaslLogin } from "../security/saslLogin.ts";

@@ -1,5 +1,5 @@
 import { CommandError } from "../../terminal/commandError.ts";
-import { hostAndPort } from "../net/peerLinks.ts";
+import { hostAndPort } from "../net/address.ts";
 import type { HostValues } from "../settings/hostSettings.ts";
 import { isLoopback } from "./security.ts";
 import type { SecurityOptions } from "./security.ts";
