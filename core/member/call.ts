@@ -1,0 +1,110 @@
+/**
+ * Why a call failed or a node stopped.
+ *
+ * - `TIMEOUT`, `ABORTED`: the call did not finish in time, or its signal was aborted.
+ * - `OVERLOADED`: too many calls are waiting on this node.
+ * - `INVALID_COMMAND`, `COMMAND_TOO_LARGE`: the command cannot be serialized, or exceeds `commandBytesMax`.
+ * - `REJECTED`: the change of the membership or of the leader is impossible.
+ * - `STOPPED`, `REMOVED`: `stop` was called, or the node is no longer a member.
+ * - `STATE_MACHINE_FAILED`: `apply`, `snapshot` or `restore` threw.
+ * - `WRONG_DIRECTORY`, `LOST_DISK`: the directory belongs to another node or cluster, or has lost its data.
+ * - `FAILED`: the disk failed, or Raft found an invariant violated.
+ */
+export type ReplicationErrorCode =
+  | "TIMEOUT"
+  | "ABORTED"
+  | "OVERLOADED"
+  | "INVALID_COMMAND"
+  | "COMMAND_TOO_LARGE"
+  | "REJECTED"
+  | "STOPPED"
+  | "REMOVED"
+  | "STATE_MACHINE_FAILED"
+  | "WRONG_DIRECTORY"
+  | "LOST_DISK"
+  | "FAILED";
+
+/** The error of a failed call, and the reason why a node has stopped. */
+export class ReplicationError extends Error {
+  /** Identifies the error where `instanceof` fails, such as across threads or bundles. */
+  override readonly name = "ReplicationError";
+  /** The kind of failure. Unlike the message, it is stable across releases. */
+  readonly code: ReplicationErrorCode;
+  /** If true, the command or change may have taken effect, or may yet. If false, it never will. */
+  readonly mayTakeEffect: boolean;
+
+  /** Creates an error whose `mayTakeEffect` is false by default. */
+  constructor(
+    code: ReplicationErrorCode,
+    message: string,
+    options: { readonly cause?: unknown; readonly mayTakeEffect?: boolean } = {},
+  ) {
+    super(message, options.cause === undefined ? {} : { cause: options.cause });
+    this.code = code;
+    this.mayTakeEffect = options.mayTakeEffect ?? false;
+  }
+}
+
+/** The parts of an error that do not depend on the call. */
+export type Failure = Pick<ReplicationError, "code" | "message" | "cause">;
+
+export const messageOf = (error: unknown): string =>
+  (error instanceof Error ? error.message : String(error)).replace(/\.$/, "");
+
+/** What a call asks for, as its errors name it. */
+export type Subject = "command" | "change" | "read";
+
+/** A caller that waits for a member. Only its first outcome counts. */
+export class Call {
+  /** Set once a request has left this node's control. */
+  mayTakeEffect = false;
+  readonly #subject: Subject;
+  readonly #resolve: (result: unknown) => void;
+  readonly #reject: (error: ReplicationError) => void;
+  /** Null once the call is over. */
+  #cleanups: (() => void)[] | null = [];
+
+  constructor(
+    subject: Subject,
+    resolve: (result: unknown) => void,
+    reject: (error: ReplicationError) => void,
+  ) {
+    this.#subject = subject;
+    this.#resolve = resolve;
+    this.#reject = reject;
+  }
+
+  get isOver(): boolean {
+    return this.#cleanups === null;
+  }
+
+  onEnd(cleanup: () => void): void {
+    if (this.#cleanups === null) cleanup();
+    else this.#cleanups.push(cleanup);
+  }
+
+  finish(result?: unknown): void {
+    if (this.#end()) this.#resolve(result);
+  }
+
+  fail({ code, message, cause }: Failure): void {
+    if (!this.#end()) return;
+    const { mayTakeEffect } = this;
+    const outcome = mayTakeEffect ? "may still take effect" : "did not take effect";
+    const effect = this.#subject === "read" ? "" : ` The ${this.#subject} ${outcome}.`;
+    this.#reject(new ReplicationError(code, message + effect, { cause, mayTakeEffect }));
+  }
+
+  /** Fails a request that is known to have changed nothing. */
+  reject(message: string): void {
+    this.mayTakeEffect = false;
+    this.fail({ code: "REJECTED", message });
+  }
+
+  #end(): boolean {
+    const cleanups = this.#cleanups;
+    this.#cleanups = null;
+    for (const cleanup of cleanups ?? []) cleanup();
+    return cleanups !== null;
+  }
+}

@@ -1,0 +1,55 @@
+import type { NodeId } from "../base/ids.ts";
+import type { Origin, Request } from "./request.ts";
+
+export type Result = readonly [serial: number, result: unknown];
+
+export interface Session extends Origin {
+  /** The serial of the last applied request. */
+  last: number;
+  /** The results that the origin may still wait for, oldest first. */
+  readonly results: Result[];
+}
+
+/**
+ * The replicated table that makes a retried request apply once (Raft paper, section 8). It has one session per
+ * member, and `WINDOW` bounds the results of each.
+ */
+export class Sessions {
+  readonly #sessions: Map<NodeId, Session>;
+
+  constructor(saved: readonly Session[]) {
+    this.#sessions = new Map(saved.map((session) => [session.id, session]));
+  }
+
+  save(): readonly Session[] {
+    return [...this.#sessions.values()];
+  }
+
+  /** False for a duplicate, for a request of an earlier start, and for one that has overtaken its predecessor. */
+  isNext({ id, start, serial, previous }: Request): boolean {
+    const session = this.#sessions.get(id);
+    if (session !== undefined && start < session.start) return false;
+    const last = session?.start === start ? session.last : 0;
+    return serial > last && previous <= last;
+  }
+
+  record({ id, start, serial, floor }: Request, result: unknown): void {
+    let session = this.#sessions.get(id);
+    if (session?.start !== start)
+      this.#sessions.set(id, (session = { id, start, last: 0, results: [] }));
+    const { results } = session;
+    session.last = serial;
+    results.push([serial, result]);
+    const received = results.findIndex(([each]) => each >= floor);
+    if (received > 0) results.splice(0, received);
+  }
+
+  resultsOf({ id, start }: Origin): readonly Result[] {
+    const session = this.#sessions.get(id);
+    return session?.start === start ? session.results : [];
+  }
+
+  forget(id: NodeId): void {
+    this.#sessions.delete(id);
+  }
+}
