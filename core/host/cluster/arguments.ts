@@ -8,6 +8,10 @@ import { suggest } from "../terminal/suggest.ts";
 export type BrokerId = number | `n${number}`;
 
 export const STRING: AnyField = custom((value) => typeof value === "string", "a string");
+export const PATH: AnyField = custom(
+  (value) => typeof value === "string" && value !== "",
+  "a path",
+);
 export const FUNCTION: AnyField = custom((value) => typeof value === "function", "a function");
 export const OBJECT: AnyField = custom(isObject, "an object");
 /** For a value that is validated elsewhere. */

@@ -4,7 +4,7 @@ import { custom } from "../../base/field.ts";
 import type { AnyField } from "../../base/field.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { isCount } from "../../raft/wellFormed.ts";
-import { checkFields, checkValue } from "../cluster/arguments.ts";
+import { checkFields, checkValue, PATH } from "../cluster/arguments.ts";
 import { BrokerDirectory } from "./brokerDirectory.ts";
 import type { BrokerStorage, BrokerStorageOptions } from "./brokerStorage.ts";
 import type { Advice } from "./disk/dataDirectoryError.ts";
@@ -116,8 +116,6 @@ async function openDisk(directory: string, node: NodeId): Promise<StorageDisk> {
     throw error;
   }
 }
-
-const PATH: AnyField = custom((value) => typeof value === "string" && value !== "", "a path");
 
 /** A segment header has 32 bits for its node. */
 const isNodeId = (value: unknown): boolean =>

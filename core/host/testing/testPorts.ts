@@ -12,6 +12,8 @@ const FILES = [
   "discovery",
   "fileErrors",
   "listener",
+  "member",
+  "memberFaults",
   "replaceBrokers",
   "rollingUpgrade",
   "runbooks",

@@ -1,0 +1,150 @@
+import { once } from "node:events";
+import { createServer } from "node:net";
+import type { Server, Socket } from "node:net";
+import { createServer as createTlsServer, Server as TlsServer } from "node:tls";
+import { messageOf } from "../../member/call.ts";
+import { FrameSplitter } from "../../wire/index.ts";
+import { hostAndPort } from "../broker/net/address.ts";
+import { jsonPeerFrame, peerFramePayload, readJsonPeerFrame } from "../broker/net/peerFrame.ts";
+import { connectSocket } from "../broker/security/brokerSocket.ts";
+import { isLoopback, Security } from "../broker/security/security.ts";
+import type { Identity } from "./identity.ts";
+import type { Settings } from "./options.ts";
+
+/** The first frame of a connection, in JSON. A joining node has no identity yet. */
+export interface Hello {
+  readonly version: number;
+  readonly address: string;
+  readonly identity?: Identity;
+  /** Set if the connection carries one snapshot of this size, instead of messages. */
+  readonly snapshotBytes?: number;
+}
+
+/** Takes the payload of each frame after the first. */
+export type Reader = (payload: Uint8Array) => void;
+
+const HELLO_BYTES_MAX = 65_536;
+const FRAME_BYTES_MAX = 2 ** 30;
+/** A connection that makes no progress for this long is closed, unless it carries messages. */
+export const IDLE_MS = 30_000;
+const CONNECTIONS_MAX = 1_000;
+
+/** A node's sockets. Each starts with one JSON frame in each direction, and every frame has a checksum. */
+export class Connections {
+  readonly #security: Security;
+  readonly #server: Server;
+  readonly #sockets = new Set<Socket>();
+  readonly #endRenewals: () => void;
+  /** The connections that arrived before `serve` was called. */
+  readonly #early: Socket[] = [];
+  #accept: (socket: Socket) => void = (socket) => void this.#early.push(socket);
+
+  private constructor({ tls }: Settings) {
+    this.#security = new Security({ tls, clientCertificates: "required" });
+    const options = { noDelay: true, keepAlive: true };
+    const { serverOptions } = this.#security;
+    const accept = (socket: Socket): void => this.#accept(this.#track(socket));
+    const server =
+      serverOptions === null
+        ? createServer(options, accept)
+        : createTlsServer({ ...options, ...serverOptions, handshakeTimeout: IDLE_MS }, accept);
+    server.maxConnections = CONNECTIONS_MAX;
+    this.#server = server;
+    const secure = server instanceof TlsServer ? [server] : [];
+    // Closing must also end the connections whose TLS handshake is unfinished.
+    for (const each of secure) each.on("connection", (socket: Socket) => this.#track(socket));
+    this.#endRenewals = this.#security.keepRenewed(secure, (text) => process.emitWarning(text));
+  }
+
+  static async listen(settings: Settings): Promise<Connections> {
+    const { address, tls } = settings;
+    const connections = new Connections(settings);
+    try {
+      await once(connections.#server.listen(hostAndPort(address)), "listening");
+    } catch (cause) {
+      await connections.close();
+      const fix = 'Check that the option "address" names this machine and a free port.';
+      throw new Error(`Cannot listen on ${address}: ${messageOf(cause)}. ${fix}`, { cause });
+    }
+    // An error such as too many open files is transient.
+    connections.#server.on("error", (error) => process.emitWarning(error));
+    if (tls === undefined && !isLoopback(hostAndPort(address).host)) {
+      process.emitWarning(
+        `Anyone who can reach ${address} can read and change the replicated state. Pass the option "tls".`,
+      );
+    }
+    return connections;
+  }
+
+  /** `greeted` gets the first frame of each incoming connection, and returns null to ignore the later ones. */
+  serve(greeted: (hello: unknown, socket: Socket) => Reader | null): void {
+    this.#accept = (socket) => {
+      socket.setTimeout(IDLE_MS, () => socket.destroy());
+      readFrames(socket, (hello) => greeted(hello, socket));
+    };
+    for (const socket of this.#early.splice(0)) this.#accept(socket);
+  }
+
+  /** Connects to a node. Unless `responded` is called, the socket closes, with `errored` as the reason if there is one. */
+  dial(address: string, hello: Hello, responded: (response: unknown) => Reader | null): Socket {
+    const socket = this.#track(connectSocket(hostAndPort(address), this.#security.credentials.tls));
+    readFrames(socket, responded);
+    socket.write(jsonPeerFrame(hello));
+    return socket;
+  }
+
+  /** Resolves with the response to `hello`, or rejects with the reason why there is none. */
+  request(address: string, hello: Hello, timeoutMs: number): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const socket = this.dial(address, hello, (response) => {
+        resolve(response);
+        socket.destroy();
+        return null;
+      });
+      socket.setTimeout(timeoutMs, () => socket.destroy(new Error("it did not respond")));
+      socket.on("close", () => reject(socket.errored ?? new Error(NO_RESPONSE)));
+    });
+  }
+
+  /** Whether the connection's certificate is valid for this address. Always true without TLS. */
+  isFrom(address: string, socket: Socket): boolean {
+    return this.#security.isBrokerAt(hostAndPort(address).host, socket);
+  }
+
+  async close(): Promise<void> {
+    this.#endRenewals();
+    for (const socket of this.#sockets) socket.destroy();
+    await new Promise((resolve) => this.#server.close(resolve));
+  }
+
+  #track(socket: Socket): Socket {
+    this.#sockets.add(socket);
+    // A "close" event follows every error.
+    return socket.on("error", () => {}).on("close", () => this.#sockets.delete(socket));
+  }
+}
+
+export const NO_RESPONSE =
+  'it closed the connection. Check that it is a node, and that the option "tls" is the same on both';
+
+function readFrames(socket: Socket, first: (json: unknown) => Reader | null): void {
+  const splitter = new FrameSplitter(HELLO_BYTES_MAX);
+  let read: Reader | null | undefined;
+  socket.on("data", (chunk: Uint8Array) => {
+    if (read === null) return;
+    const split = splitter.push(chunk);
+    if (!split.ok) return void socket.destroy(new Error(NO_RESPONSE));
+    for (const frame of split.frames) {
+      if (read === undefined) {
+        const json = readJsonPeerFrame(frame);
+        if (json === undefined) return void socket.destroy(new Error(NO_RESPONSE));
+        read = first(json);
+        splitter.frameBytesMax = FRAME_BYTES_MAX;
+        continue;
+      }
+      const payload = peerFramePayload(frame);
+      if (payload === null || socket.destroyed) return void socket.destroy();
+      read?.(payload);
+    }
+  });
+}

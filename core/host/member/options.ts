@@ -1,0 +1,109 @@
+import { isIP } from "node:net";
+import { types } from "node:util";
+import { atLeast, custom, integer } from "../../base/field.ts";
+import type { AnyField } from "../../base/field.ts";
+import type { StateMachine } from "../../member/replicatedState.ts";
+import { hostAndPort, isAddress } from "../broker/net/address.ts";
+import { checkFields, checkValue, FUNCTION, OBJECT, PATH, show } from "../cluster/arguments.ts";
+import type { Address, CallOptions, ReplicateOptions } from "./types.ts";
+
+/** The options with their defaults, and with every address as `"HOST:PORT"`. */
+export interface Settings extends ReplicateOptions {
+  readonly address: string;
+  readonly founders: readonly string[] | undefined;
+  readonly join: string | undefined;
+  readonly electionTimeoutMs: number;
+  readonly snapshotEntries: number;
+  readonly commandBytesMax: number;
+}
+
+const WHERE = "replicate()";
+/** Node.js fires a longer timer immediately. */
+export const TIMER_MS_MAX = 2 ** 31 - 1;
+
+export function settingsOf(options: ReplicateOptions): Settings {
+  checkFields(WHERE, options, {
+    required: { directory: PATH, address: ADDRESS },
+    optional: {
+      founders: custom((list) => Array.isArray(list) && list.length > 0, "a list of addresses"),
+      join: ADDRESS,
+      tls: OBJECT,
+      onLeaderChange: FUNCTION,
+      onStop: FUNCTION,
+      electionTimeoutMs: integer(50, 600_000),
+      snapshotEntries: atLeast(1),
+      commandBytesMax: integer(1, 2 ** 29),
+      migration: OBJECT,
+    },
+  });
+  const { tls, migration } = options;
+  if (tls !== undefined)
+    checkFields(`${WHERE} option tls`, tls, { required: { keystore: PATH, truststore: PATH } });
+  if (migration !== undefined) {
+    const required = { command: FUNCTION, state: FUNCTION };
+    checkFields(`${WHERE} option migration`, migration, { required });
+  }
+  const address = addressOf(WHERE, options.address);
+  const founders = options.founders?.map((founder) => addressOf(WHERE, founder, "each founder"));
+  const join = options.join === undefined ? undefined : addressOf(WHERE, options.join);
+  if ((founders === undefined) === (join === undefined)) {
+    throw new TypeError(
+      `${WHERE}: pass either "founders", to create a cluster, or "join", to join a running one.`,
+    );
+  }
+  if (founders !== undefined && new Set(founders).size < founders.length)
+    throw new TypeError(`${WHERE}: founders must be distinct, not ${show(founders)}.`);
+  if (join === address)
+    throw new TypeError(`${WHERE}: join must be another member's address, not this node's own.`);
+  const {
+    electionTimeoutMs = 1_000,
+    snapshotEntries = 10_000,
+    commandBytesMax = 2 ** 20,
+  } = options;
+  return {
+    ...options,
+    address,
+    founders,
+    join,
+    electionTimeoutMs,
+    snapshotEntries,
+    commandBytesMax,
+  };
+}
+
+export function checkMachine(machine: StateMachine): void {
+  for (const name of ["apply", "snapshot", "restore"] as const)
+    checkValue(WHERE, `the state machine's ${name}`, Object(machine)[name], SYNCHRONOUS);
+}
+
+export function checkCallOptions(where: string, options: CallOptions): void {
+  checkFields(where, options, { optional: CALL_OPTIONS });
+}
+
+export function addressOf(where: string, value: Address, name: string = "the address"): string {
+  checkValue(where, name, value, ADDRESS);
+  const { host, port } = hostAndPort(withHost(value));
+  return `${isIP(host) === 6 ? `[${host}]` : host}:${port}`.toLowerCase();
+}
+
+function withHost(address: Address): string {
+  const text = `${address}`.trim();
+  return /^\d+$/.test(text) ? `127.0.0.1:${text}` : text;
+}
+
+const ADDRESS: AnyField = custom((value) => {
+  if (typeof value !== "string" && typeof value !== "number") return false;
+  const address = withHost(value);
+  const isWildcard = ["0.0.0.0", "::"].includes(hostAndPort(address).host);
+  return /^([\w.-]+|\[[\w:.%]+\]):\d+$/.test(address) && isAddress(address) && !isWildcard;
+}, 'a port or a "HOST:PORT" that other nodes can connect to');
+
+const SYNCHRONOUS: AnyField = custom(
+  (value) => typeof value === "function" && !types.isAsyncFunction(value),
+  "a synchronous function",
+);
+
+const CALL_OPTIONS = {
+  signal: custom((value) => value instanceof AbortSignal, "an AbortSignal"),
+  timeoutMs: custom((value) => typeof value === "number" && value > 0, "a positive number"),
+};

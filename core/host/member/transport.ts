@@ -1,0 +1,223 @@
+import type { Socket } from "node:net";
+import type { NodeId } from "../../base/ids.ts";
+import { messageOf } from "../../member/call.ts";
+import type { Failure } from "../../member/call.ts";
+import type { Packet } from "../../member/member.ts";
+import type { Notice } from "../../member/removal.ts";
+import { SNAPSHOT_BYTES_MAX } from "../../member/replicatedState.ts";
+import type { Roster } from "../../member/roster.ts";
+import { decodeMessage, encodeMessage } from "../../raft/index.ts";
+import type { Message, Snapshot } from "../../raft/index.ts";
+import { isAddress } from "../broker/net/address.ts";
+import { Links } from "../broker/net/links.ts";
+import { jsonPeerFrame, peerFrame } from "../broker/net/peerFrame.ts";
+import type { Acquaintances } from "./acquaintances.ts";
+import { IDLE_MS, NO_RESPONSE } from "./connections.ts";
+import type { Connections, Hello, Reader } from "./connections.ts";
+import { isIdentity, lostDisk, relationOf, VERSION } from "./identity.ts";
+import type { Identity } from "./identity.ts";
+import type { JoinResponse } from "./joining.ts";
+import { snapshotReader, writeSnapshot } from "./snapshotStream.ts";
+
+/** The node that a transport serves. */
+export interface TransportHost {
+  roster(): Roster;
+  receive(from: NodeId, packet: Packet): void;
+  snapshotSent(to: NodeId, outcome: "finished" | "failed"): void;
+  /** Resolves with the ID of the member at this address, once it is one. */
+  admit(address: string): Promise<NodeId>;
+  fail(error: unknown): void;
+}
+
+/** A notice is one byte, its position in this list. Any longer payload is a Raft message. */
+const NOTICES: readonly Notice[] = ["probe", "removed"];
+/** These mean that a node is down, which is no mistake. */
+const OUTAGES = ["ECONNREFUSED", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "EAI_AGAIN"];
+/** A node that is killed also closes a connection without a response, but not this many in a row. */
+const FAILURES_BEFORE_WARNING = 3;
+
+/** Carries packets between the members, on one connection for each direction. */
+export class Transport {
+  readonly #connections: Connections;
+  readonly #acquaintances: Acquaintances;
+  readonly #host: TransportHost;
+  readonly #links: Links<Packet>;
+  /** The connection of the latest snapshot, by recipient. */
+  readonly #snapshots = new Map<NodeId, Socket>();
+  /** Why the latest handshakes with a member failed, and how many did. */
+  readonly #problems = new Map<number, { readonly text: string; readonly count: number }>();
+
+  constructor(connections: Connections, acquaintances: Acquaintances, host: TransportHost) {
+    this.#connections = connections;
+    this.#acquaintances = acquaintances;
+    this.#host = host;
+    this.#links = new Links({
+      addressOf: (peer) => host.roster().get(peer as NodeId)?.address,
+      connect: (peer, address, accepted) =>
+        this.#connect(peer, address, this.#hello, () => (accepted(), null)),
+      encode: (packet) => [
+        peerFrame(
+          typeof packet === "string"
+            ? Uint8Array.of(NOTICES.indexOf(packet))
+            : encodeMessage(packet),
+        ),
+      ],
+    });
+    connections.serve((hello, socket) => this.#accept(Object(hello) as Partial<Hello>, socket));
+  }
+
+  /** Also knows a member that this node's roster does not have yet, once that member has connected. */
+  addressOf(id: NodeId): string | undefined {
+    return this.#links.addressOf(id);
+  }
+
+  /** The mistakes in the configuration that keep this node from its peers. */
+  get problems(): readonly string[] {
+    return this.#peers.flatMap(({ id }) => this.#problems.get(id)?.text ?? []);
+  }
+
+  send(to: NodeId, packet: Packet): void {
+    if (typeof packet === "string" || packet.snapshot === null) this.#links.send(to, packet);
+    else this.#sendSnapshot(packet, packet.snapshot);
+  }
+
+  /** Followers send each other nothing, but each must know the others' directories to notice a lost one. */
+  connectAll(): void {
+    for (const { id } of this.#peers) this.#links.open(id);
+  }
+
+  /** Meets the members that are up, and `contact`, so that a wrong directory fails the start. */
+  async greet(contact: string | undefined, timeoutMs: number): Promise<void> {
+    const acquaintances = this.#acquaintances;
+    const addresses = new Set([...this.#peers.map(({ address }) => address), contact ?? []].flat());
+    const greetings = [...addresses].map(async (address) => {
+      const other = await this.#connections
+        .request(address, this.#hello, timeoutMs)
+        .catch(() => null);
+      if (!isIdentity(other)) return;
+      if (address === contact && relationOf(acquaintances.identity, other) === "foreign")
+        throw acquaintances.misplaced([address], acquaintances.otherCluster(other));
+      this.#meet(other);
+    });
+    await Promise.all(greetings);
+  }
+
+  async close(): Promise<void> {
+    this.#links.close();
+    await this.#connections.close();
+  }
+
+  get #peers(): Roster["seats"] {
+    return this.#host.roster().seats.filter(({ id }) => id !== this.#acquaintances.identity.id);
+  }
+
+  get #hello(): Hello {
+    const { identity } = this.#acquaintances;
+    return { version: VERSION, address: identity.address, identity };
+  }
+
+  #connect(peer: number, address: string, hello: Hello, accepted: () => Reader | null): Socket {
+    let problem: string | null | undefined;
+    const socket = this.#connections.dial(address, hello, (response) => {
+      const { failure } = Object(response) as { failure?: Failure };
+      problem = isIdentity(response) ? this.#meet(response) : (failure?.message ?? NO_RESPONSE);
+      // A removed member's address may belong to a new one.
+      if (problem === null && Object(response).id === peer) {
+        this.#problems.delete(peer);
+        return accepted();
+      }
+      socket.destroy();
+      return null;
+    });
+    return socket.on("close", () => {
+      const error: NodeJS.ErrnoException | null = socket.errored;
+      const isSilent = error === null && !socket.readableEnded;
+      if (problem === null || (problem === undefined && isSilent)) return;
+      if (OUTAGES.includes(error?.code ?? "")) return void this.#problems.delete(peer);
+      const isClosed = error === null || error.code === "ECONNRESET" || error.code === "EPIPE";
+      this.#noteProblem(peer, address, problem ?? (isClosed ? NO_RESPONSE : error));
+    });
+  }
+
+  #noteProblem(peer: number, address: string, reason: unknown): void {
+    const text = `Cannot connect to the member ${address}: ${messageOf(reason).trim()}.`;
+    const count = (this.#problems.get(peer)?.count ?? 0) + 1;
+    this.#problems.set(peer, { text, count });
+    if (count === FAILURES_BEFORE_WARNING) process.emitWarning(text);
+  }
+
+  #sendSnapshot(message: Message, snapshot: Snapshot): void {
+    const { to } = message;
+    const address = this.addressOf(to);
+    if (address === undefined) return this.#host.snapshotSent(to, "failed");
+    let outcome: "finished" | "failed" = "failed";
+    const hello = { ...this.#hello, snapshotBytes: snapshot.data.length };
+    const socket = this.#connect(to, address, hello, () => {
+      writeSnapshot(socket, message, snapshot);
+      return () => void (outcome = "finished");
+    });
+    this.#snapshots.get(to)?.destroy();
+    this.#snapshots.set(to, socket);
+    socket.setTimeout(IDLE_MS, () => socket.destroy());
+    socket.on("close", () => {
+      if (this.#snapshots.get(to) !== socket) return;
+      this.#snapshots.delete(to);
+      this.#host.snapshotSent(to, outcome);
+    });
+  }
+
+  #accept(hello: Partial<Hello>, socket: Socket): Reader | null {
+    const { version, address, identity, snapshotBytes } = hello;
+    const respond = (response: JoinResponse): null => (socket.end(jsonPeerFrame(response)), null);
+    const refuse = (message: string): null => respond({ failure: { code: "FAILED", message } });
+    if (version !== VERSION)
+      return refuse(`it has protocol version ${VERSION}. Run the same release on all nodes.`);
+    if (typeof address !== "string" || !isAddress(address)) return refuse("it needs an address.");
+    if (!this.#connections.isFrom(address, socket))
+      return refuse(`it requires a certificate that is valid for the host of ${address}.`);
+    if (identity === undefined) {
+      void this.#admit(address).then(respond);
+      return null;
+    }
+    if (!isIdentity(identity) || identity.address !== address)
+      return refuse("it needs an identity.");
+    // The response comes first, because the other node may be the one that must stop.
+    socket.write(jsonPeerFrame(this.#acquaintances.identity));
+    if (this.#meet(identity) !== null) return (socket.end(), null);
+    const deliver = (packet: Packet): void => this.#host.receive(identity.id, packet);
+    if (snapshotBytes !== undefined) {
+      const isSize = snapshotBytes >>> 0 === snapshotBytes && snapshotBytes <= SNAPSHOT_BYTES_MAX;
+      return isSize ? snapshotReader(socket, snapshotBytes, deliver) : (socket.end(), null);
+    }
+    socket.setTimeout(0);
+    return (payload) => {
+      const packet = (payload.length === 1 && NOTICES[payload[0]!]) || decodeMessage(payload);
+      if (typeof packet === "object" && "error" in packet) socket.destroy();
+      else deliver(packet);
+    };
+  }
+
+  async #admit(address: string): Promise<JoinResponse> {
+    try {
+      const id = await this.#host.admit(address);
+      if (this.#acquaintances.hasMet(id))
+        throw lostDisk(`${address} is already a member, with another directory.`, address);
+      return { id, founders: this.#acquaintances.identity.founders };
+    } catch (error) {
+      const { code, message } = error as Failure;
+      return { failure: { code, message } };
+    }
+  }
+
+  /** Returns why the other node is no peer, or null. */
+  #meet(other: Identity): string | null {
+    try {
+      const problem = this.#acquaintances.meet(other);
+      if (problem === null) this.#links.announced(other.id, other.address);
+      return problem;
+    } catch (error) {
+      this.#host.fail(error);
+      return messageOf(error);
+    }
+  }
+}
