@@ -1,5 +1,6 @@
 import { BROKER_MUTANTS } from "./broker.ts";
 import { COORDINATOR_MUTANTS } from "./coordinators.ts";
+import { MEMBER_MUTANTS } from "./member.ts";
 import type { Mutant } from "./mutant.ts";
 import { RAFT_MUTANTS } from "./raft.ts";
 import { WAL_MUTANTS } from "./wal.ts";
@@ -13,4 +14,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...WAL_MUTANTS,
   ...BROKER_MUTANTS,
   ...COORDINATOR_MUTANTS,
+  ...MEMBER_MUTANTS,
 ];

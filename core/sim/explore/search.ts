@@ -16,6 +16,7 @@ export type ProfileName =
   | "topics"
   | "transactions"
   | "library"
+  | "member"
   | "controller"
   | "groups"
   | "coordinators"

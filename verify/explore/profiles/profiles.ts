@@ -8,12 +8,14 @@ import { COORDINATORS } from "./coordinators.ts";
 import { DEFAULTS } from "./defaults.ts";
 import { GROUPS } from "./groups.ts";
 import { LIBRARY } from "./library.ts";
+import { MEMBER } from "./member.ts";
 import { MOVES } from "./moves.ts";
 import { SLOW } from "./slow.ts";
 
 const PROFILES = {
   ...WORKSHOP_PROFILES,
   library: LIBRARY,
+  member: MEMBER,
   controller: CONTROLLER,
   groups: GROUPS,
   coordinators: COORDINATORS,

@@ -21,7 +21,7 @@ export type SimAction = Action | (Call & { readonly atUs: number });
 /** The run of any world. */
 export interface SimRun extends Omit<Run, "actions"> {
   /** Absent in a `Run`, whose world is a cluster of brokers. */
-  readonly world?: "library" | "program";
+  readonly world?: "library" | "member" | "program";
   readonly actions: readonly SimAction[];
 }
 
