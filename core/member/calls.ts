@@ -30,8 +30,8 @@ export class Calls {
     this.#request("command", command, call, (result) => call.finish(result));
   }
 
-  read(call: Call): void {
-    if (this.#accept(call)) this.#member.reads.add(call, () => call.finish());
+  read(query: () => unknown, call: Call): void {
+    if (this.#accept(call)) this.#member.reads.add(call, () => call.finish(query()));
   }
 
   /** Finishes with the ID of the member at this address, which is new unless there already is one. */

@@ -2,25 +2,35 @@ import { assert, required } from "../base/assert.ts";
 import { NO_INDEX, NO_NODE, NO_TERM } from "../base/ids.ts";
 import type { Index, NodeId, Term } from "../base/ids.ts";
 import { asV2, decodeConfChange, NO_LIMIT_BYTES, RawNode } from "../raft/index.ts";
-import type { ConfState, Entry, Message, Ready, Snapshot, Storage } from "../raft/index.ts";
+import type {
+  ConfState,
+  Entry,
+  HardState,
+  Message,
+  Ready,
+  Snapshot,
+  Storage,
+} from "../raft/index.ts";
 import { isConfChange } from "../raft/message.ts";
 import { ReplicationError } from "./call.ts";
 import type { Failure } from "./call.ts";
+import { Compaction } from "./compaction.ts";
+import type { Notice, Packet } from "./packet.ts";
 import { Proposals } from "./proposals.ts";
 import { Reads } from "./reads.ts";
 import { reconcile } from "./reconcile.ts";
 import { Removal } from "./removal.ts";
-import type { Notice } from "./removal.ts";
 import { ReplicatedState } from "./replicatedState.ts";
 import type { StateConfig } from "./replicatedState.ts";
 import type { Origin, Request } from "./request.ts";
-
-export type Packet = Message | Notice;
+import { Stalls } from "./stalls.ts";
 
 /** The work that a member leaves to its host. */
 export interface MemberIo {
   /** Packets may be lost, duplicated or reordered. Report the outcome of a `MsgSnap` to `node`. */
   send(to: NodeId, packet: Packet): void;
+  /** Call `flushed` once the packets so far have left the process. */
+  flush(): void;
   /** Call `saved` once the Ready is stored. */
   save(ready: Ready): void;
   /** Call `snapshotSaved` once the snapshot has shortened the log. */
@@ -38,10 +48,6 @@ export interface MemberConfig extends Origin, StateConfig {
 }
 
 const MIB = 1_048_576;
-/** A log of this size is compacted however few entries it has, because it is also held in memory. */
-const LOG_BYTES_MAX = 64 * MIB;
-/** The memory of an entry besides its data. */
-const ENTRY_BYTES = 200;
 
 const RAFT_OPTIONS = {
   heartbeatTicks: 1,
@@ -54,7 +60,7 @@ const RAFT_OPTIONS = {
   maxInflightMessages: 256,
   maxInflightBytes: 16 * MIB,
   maxUncommittedSizeBytes: 256 * MIB,
-  // A Ready that commits a membership change must also contain it, for `isDelicate`.
+  // A Ready that commits a membership change must also contain it, for `mustWait`.
   maxCommittedSizePerReadyBytes: NO_LIMIT_BYTES,
 };
 
@@ -70,15 +76,19 @@ export class Member {
   readonly reads: Reads;
   readonly #io: MemberIo;
   readonly #removal: Removal;
+  readonly #stalls: Stalls;
+  readonly #compaction: Compaction;
   /** The Ready that is being saved. */
   #ready: Ready | null = null;
+  /** A commit index alone is not worth a write, so it waits for the next one, or for a snapshot that needs it. */
+  #unsaved: HardState | null = null;
+  #snapshot: "none" | "announcing" | "announced" | "saving" = "none";
   #known: { readonly term: Term; readonly lead: NodeId } = { term: NO_TERM, lead: NO_NODE };
   #ticks = 0;
+  /** The tick at which a peer last forwarded a proposal or a read. */
+  #forwardedTick = -Infinity;
   /** The commit index of at most an election timeout ago (Raft thesis, section 4.2.1). */
   #recentCommit: Index = NO_INDEX;
-  /** The size of the entries that were applied since the last snapshot. */
-  #logBytes = 0;
-  #snapshot: "none" | "needed" | "saving" = "none";
 
   constructor(config: MemberConfig, io: MemberIo) {
     const { id, start, storage, electionTicks, random } = config;
@@ -91,6 +101,8 @@ export class Member {
     this.proposals = new Proposals({ id, start }, electionTicks);
     this.reads = new Reads(start, electionTicks);
     this.#removal = new Removal(id, electionTicks);
+    this.#stalls = new Stalls(electionTicks);
+    this.#compaction = new Compaction(storage, config.snapshotEntries);
   }
 
   /** Why this member takes no more calls; null while it is a member. */
@@ -103,56 +115,72 @@ export class Member {
   tick(): void {
     const { node } = this;
     const { roster } = this.state;
+    const { electionTicks } = this.config;
     if (this.#removal.isComplete(roster)) {
       const { code, message } = required(this.removal, "a complete removal must be known");
       throw new ReplicationError(code, message);
     }
-    node.tick();
+    this.#stalls.tick(node);
     this.proposals.tick(node);
     this.reads.tick();
-    for (const peer of this.#removal.tick(roster)) this.#io.send(peer, "probe");
-    if (this.#ticks++ % this.config.electionTicks === 0) this.#recentCommit = node.commit;
+    if (this.#removal.tick(roster)) this.#notify("probe");
+    if (this.#ticks++ % electionTicks === 0) this.#recentCommit = node.commit;
+    // A follower on which no call waits can learn of commits from the next append or heartbeat.
+    node.setSkipBroadcastCommit(this.#ticks > this.#forwardedTick + electionTicks);
     if (node.role !== "leader") return;
-    reconcile(node, roster.seats, Math.max(this.#recentCommit, node.firstIndex - 1) as Index);
-    if (this.#snapshot === "none" && this.#lacksSnapshotForPeer()) this.#snapshot = "needed";
+    reconcile(node, roster.seats, this.#recentCommit);
+    if (this.#snapshot === "none") this.#compaction.checkPeers(node);
   }
 
   receive(from: NodeId, packet: Packet): void {
     if (packet === "removed") this.#removal.confirm(from);
+    else if (packet === "resumed") this.#stalls.end(from);
     else if (this.state.roster.isRemoved(from)) this.#io.send(from, "removed");
-    else if (packet !== "probe") {
-      this.#removal.heardFromRaft();
-      this.node.step(packet);
-    }
+    else if (packet === "stalling") this.#stalls.start(from);
+    else if (packet !== "probe") this.#step(packet);
   }
 
-  /** Starts the next Ready, unless one is being saved. */
+  /** The connection from a peer has closed, so its process may have ended. */
+  disconnected(peer: NodeId): void {
+    this.#stalls.end(peer);
+  }
+
+  /** Processes Readys until one has to be saved, or none is left. */
   work(): void {
     const { node } = this;
-    if (this.#ready !== null) return;
-    this.#noticeLeader();
-    if (this.#isSnapshotDue()) this.#takeSnapshot();
-    this.proposals.send(node);
-    this.reads.send(node);
-    if (!node.hasReady()) return;
-    const ready = node.ready();
-    this.#ready = ready;
-    if (isDelicate(ready)) return this.#io.save({ ...ready, mustSync: true });
-    // Committed entries are durable on a quorum, so they need not wait for this write.
-    this.#sendAndApply(ready);
-    this.#io.save(ready);
+    while (this.#ready === null) {
+      this.#noticeLeader();
+      this.#continueSnapshot();
+      this.proposals.send(node);
+      this.reads.send(node);
+      if (!node.hasReady()) return;
+      this.#start(node.ready());
+    }
   }
 
   saved(): void {
     const ready = required(this.#ready, "saved() must follow save()");
     this.#ready = null;
-    if (isDelicate(ready)) this.#sendAndApply(ready);
+    if (mustWait(ready)) this.#sendAndApply(ready);
     for (const message of ready.persistedMessages) this.#io.send(message.to, message);
     this.node.advance(ready);
   }
 
+  flushed(): void {
+    this.#snapshot = "announced";
+  }
+
   snapshotSaved(): void {
     this.#snapshot = "none";
+  }
+
+  #step(message: Message): void {
+    this.#removal.heardFromRaft();
+    if (message.type === "MsgProp" || message.type === "MsgReadIndex") {
+      this.#forwardedTick = this.#ticks;
+      this.node.setSkipBroadcastCommit(false);
+    }
+    this.node.step(message);
   }
 
   #noticeLeader(): void {
@@ -165,6 +193,39 @@ export class Member {
     if (lead !== before.lead) this.#io.leaderChanged(lead);
   }
 
+  get #wantsSnapshot(): boolean {
+    if (this.#snapshot === "none") return this.#compaction.isDue(this.state.applied);
+    return this.#snapshot !== "saving";
+  }
+
+  #continueSnapshot(): void {
+    const { state } = this;
+    // Storage accepts a snapshot only up to the commit index that it has.
+    if (this.#unsaved !== null || !this.#wantsSnapshot) return;
+    if (this.#snapshot === "none") {
+      this.#snapshot = "announcing";
+      this.#notify("stalling");
+      this.#io.flush();
+    }
+    if (this.#snapshot === "announcing") return;
+    this.#snapshot = "saving";
+    this.#compaction.reset();
+    this.#io.saveSnapshot(state.applied, state.snapshot(), state.roster.confState);
+    this.#notify("resumed");
+  }
+
+  #start(ready: Ready): void {
+    this.#ready = ready;
+    this.#unsaved = ready.hardState ?? this.#unsaved;
+    if (ready.snapshot !== null) this.#notify("stalling");
+    // Committed entries are durable on a quorum, so they need not wait for this write.
+    if (!mustWait(ready)) this.#sendAndApply(ready);
+    const mustSync = ready.mustSync || mustWait(ready);
+    if (!mustSync && (this.#unsaved === null || !this.#wantsSnapshot)) return this.saved();
+    this.#io.save({ ...ready, hardState: this.#unsaved, mustSync });
+    this.#unsaved = null;
+  }
+
   #sendAndApply({ messages, snapshot, committedEntries, readStates }: Ready): void {
     for (const message of messages) this.#io.send(message.to, message);
     if (snapshot !== null) this.#restore(snapshot);
@@ -175,13 +236,14 @@ export class Member {
 
   #restore(snapshot: Snapshot): void {
     this.state.restore(snapshot);
-    this.#logBytes = 0;
+    this.#compaction.reset();
+    this.#notify("resumed");
     for (const [serial, result] of this.state.sessions.resultsOf(this.config))
       this.proposals.applied(serial, result);
   }
 
   #apply(entry: Entry): void {
-    this.#logBytes += ENTRY_BYTES + entry.data.length;
+    this.#compaction.applied(entry);
     if (!isConfChange(entry))
       return this.state.apply(entry, (request, result) => this.#report(request, result));
     const change = decodeConfChange(entry);
@@ -195,28 +257,9 @@ export class Member {
       this.proposals.applied(serial, result);
   }
 
-  /** A log that is smaller than the last snapshot is not worth another one (Raft thesis, section 5.1.2). */
-  #isSnapshotDue(): boolean {
-    const { metadata, data } = this.config.storage.snapshot();
-    const entryCount = this.state.applied - metadata.index;
-    if (this.#snapshot !== "none") return this.#snapshot === "needed" && entryCount > 0;
-    const isLong = entryCount >= this.config.snapshotEntries || this.#logBytes >= LOG_BYTES_MAX;
-    return isLong && this.#logBytes >= data.length;
-  }
-
-  /** A new member needs compacted entries, but cannot use a snapshot that was taken before it was added. */
-  #lacksSnapshotForPeer(): boolean {
-    const { voters, learners } = this.config.storage.snapshot().metadata.confState;
-    const { progress, firstIndex } = this.node.status();
-    return progress.some(
-      ({ id, next }) => next < firstIndex && !voters.includes(id) && !learners.includes(id),
-    );
-  }
-
-  #takeSnapshot(): void {
-    this.#snapshot = "saving";
-    this.#logBytes = 0;
-    this.#io.saveSnapshot(this.state.applied, this.state.snapshot(), this.node.status().confState);
+  #notify(notice: Notice): void {
+    for (const { id } of this.state.roster.seats)
+      if (id !== this.config.id) this.#io.send(id, notice);
   }
 }
 
@@ -224,5 +267,5 @@ export class Member {
  * Whether nothing of a Ready may happen before it is durable. A node that forgot the commit of a removal would
  * wait for the vote of a member that has been shut down.
  */
-const isDelicate = ({ snapshot, committedEntries }: Ready): boolean =>
+const mustWait = ({ snapshot, committedEntries }: Ready): boolean =>
   snapshot !== null || committedEntries.some(isConfChange);

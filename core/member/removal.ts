@@ -1,9 +1,6 @@
 import type { NodeId } from "../base/ids.ts";
 import type { Roster } from "./roster.ts";
 
-/** A member's question whether it has been removed, and the response if it has. */
-export type Notice = "probe" | "removed";
-
 /**
  * Finds out whether this member has been removed, because the leader stops sending to it before it may know.
  * A removed member keeps voting until a majority of the others know, since they may need it to elect a leader.
@@ -36,10 +33,10 @@ export class Removal {
     this.#confirmedBy.add(by);
   }
 
-  /** Returns the members to probe. */
-  tick(roster: Roster): readonly NodeId[] {
-    if (++this.#silentTicks < this.#patienceTicks && !this.isKnown(roster)) return [];
+  /** Returns whether to probe the other members. */
+  tick(roster: Roster): boolean {
+    if (++this.#silentTicks < this.#patienceTicks && !this.isKnown(roster)) return false;
     this.#silentTicks = 0;
-    return roster.seats.map(({ id }) => id).filter((id) => id !== this.#id);
+    return true;
   }
 }

@@ -2,7 +2,8 @@ import { required } from "../base/assert.ts";
 import { formatList } from "../base/format.ts";
 import { NO_INDEX, nodeId } from "../base/ids.ts";
 import type { Index, NodeId } from "../base/ids.ts";
-import type { ConfChangeSingle } from "../raft/index.ts";
+import { confStateOf } from "../raft/index.ts";
+import type { ConfChangeSingle, ConfState } from "../raft/index.ts";
 
 export interface Seat {
   readonly id: NodeId;
@@ -46,6 +47,13 @@ export class Roster {
 
   get seats(): readonly Seat[] {
     return [...this.#seats.values()];
+  }
+
+  /** Unlike the node's own, this does not run ahead when a snapshot arrives. */
+  get confState(): ConfState {
+    const idsOf = (wanted: Seat["role"]): NodeId[] =>
+      this.seats.flatMap(({ id, role }) => (role === wanted ? id : []));
+    return { ...confStateOf(idsOf("voter")), learners: idsOf("learner") };
   }
 
   get(id: NodeId): Seat | undefined {

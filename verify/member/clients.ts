@@ -57,15 +57,11 @@ export class Clients {
       this.#ruledOut.add(id);
       finish({ type: "rejected" });
     };
-    if (type === "read")
-      return calls.read(
-        this.call(node, "read", type, () => finish(machine.execute(request)), fail),
-      );
+    const call = (subject: Subject): Call =>
+      this.call(node, subject, type, (result) => finish(result as KeyResult), fail);
+    if (type === "read") return calls.read(() => machine.execute(request), call("read"));
     const command: Command = { id, client: `${node.address}/${member.config.start}`, request };
-    calls.propose(
-      command,
-      this.call(node, "command", type, (it) => finish(it as KeyResult), fail),
-    );
+    calls.propose(command, call("command"));
   }
 
   /** A state machine has applied a command as its command number `position`. */

@@ -6,7 +6,7 @@ import { utf8Decode, utf8Encode } from "../../core/base/utf8.ts";
 import { ReplicationError } from "../../core/member/call.ts";
 import { Calls } from "../../core/member/calls.ts";
 import { Member } from "../../core/member/member.ts";
-import type { Packet } from "../../core/member/member.ts";
+import type { Packet } from "../../core/member/packet.ts";
 import type { Codec } from "../../core/member/replicatedState.ts";
 import { confStateOf, MemoryStorage } from "../../core/raft/index.ts";
 import type { ConfState, HardState, Ready } from "../../core/raft/index.ts";
@@ -123,6 +123,7 @@ export class MemberNode implements WorldNode<Call> {
       { ...place, ...parts, electionTicks, snapshotEntries },
       {
         send: (to, packet) => world.send(this, to, packet),
+        flush: () => this.#afterWrite(life, false, () => member.flushed()),
         save: (ready) => this.#save(life, ready),
         saveSnapshot: (...snapshot) => this.#saveSnapshot(life, ...snapshot),
         leaderChanged: () => {},

@@ -1,8 +1,7 @@
 import { nodeName } from "../../core/base/format.ts";
 import { nodeId } from "../../core/base/ids.ts";
 import type { NodeId } from "../../core/base/ids.ts";
-import type { Packet } from "../../core/member/member.ts";
-import type { Notice } from "../../core/member/removal.ts";
+import type { Notice, Packet } from "../../core/member/packet.ts";
 import type { Roster } from "../../core/member/roster.ts";
 import type { ActionBody } from "../../core/sim/actions/actions.ts";
 import type { Rule } from "../../core/sim/checkers/checker.ts";

@@ -32,7 +32,7 @@ export const MEMBER_MUTANTS: readonly Mutant[] = [
   {
     id: "no-snapshot-for-learner",
     area: "member",
-    hunk: ["core/member/member.ts##lacksSnapshotForPeer", "next < firstIndex", "next < 0"],
+    hunk: ["core/member/compaction.ts#checkPeers", "next < firstIndex", "next < 0"],
     harm: "A member that joins after a compaction stays empty.",
   },
 ];

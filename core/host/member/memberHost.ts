@@ -1,4 +1,5 @@
 import { randomInt } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { InvariantError } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { Call, messageOf, ReplicationError } from "../../member/call.ts";
@@ -40,6 +41,7 @@ export class MemberHost {
     { storage, identity }: OpenDirectory,
   ) {
     const { directory, snapshotEntries, migration, electionTimeoutMs } = settings;
+    const tickMs = electionTimeoutMs / ELECTION_TICKS;
     this.#settings = settings;
     this.#storage = storage;
     const config = { ...identity, machine, migration, storage, snapshotEntries, codec: V8_CODEC };
@@ -47,6 +49,11 @@ export class MemberHost {
       { ...config, electionTicks: ELECTION_TICKS, random: (n) => randomInt(n) },
       {
         send: (to, packet) => this.#transport.send(to, packet),
+        flush: () => {
+          // A paused peer takes nothing.
+          const patience = sleep(tickMs, undefined, { ref: false });
+          this.#after(Promise.race([this.#transport.flush(), patience]), () => member.flushed());
+        },
         save: (ready) => this.#after(storage.save(ready), () => member.saved()),
         saveSnapshot: (...snapshot) =>
           this.#after(storage.saveSnapshot(...snapshot), () => member.snapshotSaved()),
@@ -64,12 +71,13 @@ export class MemberHost {
     this.#transport = new Transport(connections, new Acquaintances(directory, identity, roster), {
       roster,
       receive: (from, packet) => this.#step(() => member.receive(from, packet)),
+      disconnected: (from) => member.disconnected(from),
       snapshotSent: (to, outcome) => this.#step(() => member.node.reportSnapshot(to, outcome)),
       admit: (address) =>
         this.call("change", { timeoutMs }, (calls, it) => calls.admit(address, it)),
       fail: (error) => this.#fail(error),
     });
-    this.#ticker = setInterval(() => this.#tick(), electionTimeoutMs / ELECTION_TICKS);
+    this.#ticker = setInterval(() => this.#tick(), tickMs);
   }
 
   /** Applies the stored log, and meets the members that are up. Rejects if either stops the node. */

@@ -1,3 +1,4 @@
+import dns from "node:dns";
 import { once } from "node:events";
 import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -426,6 +427,15 @@ describe("connections", () => {
     await expect(b.propose(0, { timeoutMs: 1 })).rejects.toThrow(problem);
   });
 
+  test("an address that others may reach causes a warning without TLS", async () => {
+    const { lookup } = dns;
+    vi.spyOn(dns, "lookup").mockImplementation(((_: string, ...rest: [never, never]) =>
+      lookup("127.0.0.1", ...rest)) as never);
+    const address = `node.test:${testPort("member")}`;
+    await start(address, { founders: [address] });
+    expect(warnings).toEqual([expect.stringContaining(`Anyone who can reach ${address}`)]);
+  });
+
   test("a port alone is on the loopback interface", async () => {
     const port = testPort("member");
     const node = await start(A, { address: port, founders: [` ${port}`] });
@@ -472,6 +482,8 @@ describe("arguments", () => {
     );
     const node = await replicate(machine, options);
     await expect(node.read(1 as never)).rejects.toThrow(/query must be a function/);
+    await expect(node.read(() => JSON.parse("{"))).rejects.toThrow(SyntaxError);
+    await node.propose(1);
     await expect(node.propose(1, { timeout: 1 } as never)).rejects.toThrow(/timeoutMs/);
     await node.stop();
     await expect(replicate(machine, options)).rejects.toThrow(/Create a new one/);

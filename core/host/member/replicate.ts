@@ -3,6 +3,7 @@ import type { StateMachine } from "../../member/replicatedState.ts";
 import { checkValue, FUNCTION } from "../cluster/arguments.ts";
 import { Connections } from "./connections.ts";
 import { openDirectory } from "./directory.ts";
+import type { OpenDirectory } from "./directory.ts";
 import { joinThrough } from "./joining.ts";
 import { MemberHost } from "./memberHost.ts";
 import { addressOf, checkCallOptions, checkMachine, settingsOf } from "./options.ts";
@@ -25,21 +26,24 @@ export async function replicate<Command, Result, State>(
 ): Promise<ReplicatedNode<Command, Result>> {
   checkMachine(machine);
   const settings = settingsOf(options);
-  const connections = await Connections.listen(settings);
-  const directory = await openDirectory(settings, (contact) =>
-    joinThrough(contact, connections, settings),
-  ).catch((error: unknown) => connections.close().then(() => Promise.reject(error)));
+  if (usedMachines.has(machine)) {
+    throw new TypeError(
+      "replicate(): another node has used this state machine. Create a new one for each start.",
+    );
+  }
+  usedMachines.add(machine);
+  let connections: Connections | undefined;
+  let directory: OpenDirectory | undefined;
   let host: MemberHost;
   try {
-    if (usedMachines.has(machine)) {
-      throw new TypeError(
-        "replicate(): another node has used this state machine. Create a new one for each start.",
-      );
-    }
-    usedMachines.add(machine);
+    const listening = (connections = await Connections.listen(settings));
+    directory = await openDirectory(settings, (contact) =>
+      joinThrough(contact, listening, settings),
+    );
     host = new MemberHost(machine, settings, connections, directory);
   } catch (error) {
-    await Promise.all([connections.close(), directory.storage.close()]);
+    if (directory === undefined) usedMachines.delete(machine);
+    await Promise.all([connections?.close(), directory?.storage.close()]);
     throw error;
   }
   await host.start();
@@ -67,8 +71,9 @@ function nodeOf<Command, Result>(host: MemberHost): ReplicatedNode<Command, Resu
       await call("propose()", "command", options, (calls, it) => calls.propose(command, it)),
     read: async (query, options) => {
       checkValue("read()", "the query", query, FUNCTION);
-      await call("read()", "read", options, (calls, it) => calls.read(it));
-      return query();
+      // The promise keeps an exception of the query from stopping the node.
+      const guarded = (): Promise<unknown> => new Promise((resolve) => resolve(query()));
+      return await call("read()", "read", options, (calls, it) => calls.read(guarded, it));
     },
     addMember: change("addMember"),
     removeMember: change("removeMember"),

@@ -2,12 +2,12 @@ import type { Socket } from "node:net";
 import type { NodeId } from "../../base/ids.ts";
 import { messageOf } from "../../member/call.ts";
 import type { Failure } from "../../member/call.ts";
-import type { Packet } from "../../member/member.ts";
-import type { Notice } from "../../member/removal.ts";
+import { NOTICES } from "../../member/packet.ts";
+import type { Packet } from "../../member/packet.ts";
 import { SNAPSHOT_BYTES_MAX } from "../../member/replicatedState.ts";
 import type { Roster } from "../../member/roster.ts";
 import { decodeMessage, encodeMessage } from "../../raft/index.ts";
-import type { Message, Snapshot } from "../../raft/index.ts";
+import type { Message, MessageDecodeError, Snapshot } from "../../raft/index.ts";
 import { isAddress } from "../broker/net/address.ts";
 import { Links } from "../broker/net/links.ts";
 import { jsonPeerFrame, peerFrame } from "../broker/net/peerFrame.ts";
@@ -23,14 +23,13 @@ import { snapshotReader, writeSnapshot } from "./snapshotStream.ts";
 export interface TransportHost {
   roster(): Roster;
   receive(from: NodeId, packet: Packet): void;
+  disconnected(from: NodeId): void;
   snapshotSent(to: NodeId, outcome: "finished" | "failed"): void;
   /** Resolves with the ID of the member at this address, once it is one. */
   admit(address: string): Promise<NodeId>;
   fail(error: unknown): void;
 }
 
-/** A notice is one byte, its position in this list. Any longer payload is a Raft message. */
-const NOTICES: readonly Notice[] = ["probe", "removed"];
 /** These mean that a node is down, which is no mistake. */
 const OUTAGES = ["ECONNREFUSED", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "EAI_AGAIN"];
 /** A node that is killed also closes a connection without a response, but not this many in a row. */
@@ -55,13 +54,7 @@ export class Transport {
       addressOf: (peer) => host.roster().get(peer as NodeId)?.address,
       connect: (peer, address, accepted) =>
         this.#connect(peer, address, this.#hello, () => (accepted(), null)),
-      encode: (packet) => [
-        peerFrame(
-          typeof packet === "string"
-            ? Uint8Array.of(NOTICES.indexOf(packet))
-            : encodeMessage(packet),
-        ),
-      ],
+      encode: (packet) => [peerFrame(encodePacket(packet))],
     });
     connections.serve((hello, socket) => this.#accept(Object(hello) as Partial<Hello>, socket));
   }
@@ -79,6 +72,10 @@ export class Transport {
   send(to: NodeId, packet: Packet): void {
     if (typeof packet === "string" || packet.snapshot === null) this.#links.send(to, packet);
     else this.#sendSnapshot(packet, packet.snapshot);
+  }
+
+  flush(): Promise<void> {
+    return this.#links.flush();
   }
 
   /** Followers send each other nothing, but each must know the others' directories to notice a lost one. */
@@ -189,9 +186,9 @@ export class Transport {
       const isSize = snapshotBytes >>> 0 === snapshotBytes && snapshotBytes <= SNAPSHOT_BYTES_MAX;
       return isSize ? snapshotReader(socket, snapshotBytes, deliver) : (socket.end(), null);
     }
-    socket.setTimeout(0);
+    socket.setTimeout(0).on("close", () => this.#host.disconnected(identity.id));
     return (payload) => {
-      const packet = (payload.length === 1 && NOTICES[payload[0]!]) || decodeMessage(payload);
+      const packet = decodePacket(payload);
       if (typeof packet === "object" && "error" in packet) socket.destroy();
       else deliver(packet);
     };
@@ -221,3 +218,10 @@ export class Transport {
     }
   }
 }
+
+/** A notice is one byte, its position in `NOTICES`. */
+const encodePacket = (packet: Packet): Uint8Array =>
+  typeof packet === "string" ? Uint8Array.of(NOTICES.indexOf(packet)) : encodeMessage(packet);
+
+const decodePacket = (payload: Uint8Array): Packet | MessageDecodeError =>
+  (payload.length === 1 && NOTICES[payload[0]!]) || decodeMessage(payload);

@@ -51,6 +51,12 @@ export class Links<Message> {
     }
   }
 
+  /** Resolves once the operating system has the messages that were sent on established connections. */
+  async flush(): Promise<void> {
+    const open = [...this.#links.values()].filter(({ waiting }) => waiting === null);
+    await Promise.all(open.map(({ socket }) => new Promise((done) => socket.write("", done))));
+  }
+
   /** Connects without a message to send. */
   open(peer: number): void {
     this.#linkTo(peer);

@@ -1,0 +1,48 @@
+import type { Index } from "../base/ids.ts";
+import type { Entry, RawNode, Snapshot } from "../raft/index.ts";
+
+/** A log of this size is compacted however few entries it has, because it is also held in memory. */
+const LOG_BYTES_MAX = 67_108_864;
+/** The memory of an entry besides its data. */
+const ENTRY_BYTES = 200;
+
+/** Decides when a member takes a snapshot. */
+export class Compaction {
+  readonly #storage: { snapshot(): Snapshot };
+  readonly #snapshotEntries: number;
+  /** The size of the entries that were applied since the last snapshot. */
+  #logBytes = 0;
+  #isNeededByPeer = false;
+
+  constructor(storage: { snapshot(): Snapshot }, snapshotEntries: number) {
+    this.#storage = storage;
+    this.#snapshotEntries = snapshotEntries;
+  }
+
+  applied({ data }: Entry): void {
+    this.#logBytes += ENTRY_BYTES + data.length;
+  }
+
+  /** Called when a snapshot is taken or restored. */
+  reset(): void {
+    this.#logBytes = 0;
+    this.#isNeededByPeer = false;
+  }
+
+  /** Leader: a new member may need compacted entries, but cannot use a snapshot from before it was added. */
+  checkPeers(node: RawNode): void {
+    const { voters, learners } = this.#storage.snapshot().metadata.confState;
+    const { progress, firstIndex } = node.status();
+    this.#isNeededByPeer = progress.some(
+      ({ id, next }) => next < firstIndex && !voters.includes(id) && !learners.includes(id),
+    );
+  }
+
+  /** A log that is smaller than the last snapshot is not worth another one (Raft thesis, section 5.1.2). */
+  isDue(applied: Index): boolean {
+    const { metadata, data } = this.#storage.snapshot();
+    const entryCount = applied - metadata.index;
+    const isLong = entryCount >= this.#snapshotEntries || this.#logBytes >= LOG_BYTES_MAX;
+    return entryCount > 0 && (this.#isNeededByPeer || (isLong && this.#logBytes >= data.length));
+  }
+}
