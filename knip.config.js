@@ -23,6 +23,7 @@ export default {
         "verify/compat/record{Schemas,WorkshopNames}.ts",
         "verify/explore/jobs/worker.ts",
         "verify/bench/*/*Process.ts",
+        "verify/crashloop/memberProcess.ts",
         "verify/nodes/chronik/main.ts",
         "verify/oracle/cases/**/*.ts",
       ],

@@ -32,6 +32,7 @@ These benchmarks have their own options (npm run bench -- NAME --help):
   start    startup time of a broker with a large data directory
   move     time and memory to reassign a large partition, in both replication modes
   scale    CPU time of brokers with ten times the topics, partitions, groups or clients
+  replicate commands per second of replicate(), compared with hashicorp/raft, and a large snapshot
   cluster  latency and throughput of the test cluster, measured with kafkajs
   faults   which planted bugs of eight small services exploreFaults finds
   replays  whether runs with real clients and faults replay to the same trace
@@ -50,6 +51,8 @@ const OTHERS: Readonly<Record<string, (args: readonly string[]) => Promise<void>
   start: async (args) => (await import("./broker/measureStart.ts")).measureStart(args),
   move: async (args) => (await import("./broker/measureMove.ts")).measureMove(args),
   scale: async (args) => (await import("./broker/scale/measureScale.ts")).measureScale(args),
+  replicate: async (args) =>
+    (await import("./replicate/measureReplicate.ts")).measureReplicate(args),
   cluster: async (args) => (await import("./core/cluster.ts")).measureCluster(args),
   faults: async (args) => (await import("./faults.ts")).measureFaults(args),
   replays: async (args) => (await import("./core/replays.ts")).measureReplays(args),

@@ -1,4 +1,5 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
 import { differingCounter } from "./suite.ts";
 import type { Counters, Peer, Workload } from "./suite.ts";
 
@@ -27,4 +28,13 @@ export function measurePeer(peer: Peer, program: string, workload: Workload): nu
   const difference = differingCounter(expected, counters);
   if (difference !== null) throw new Error(`${peer.name} ${difference} in workload ${name}.`);
   return cpuUs;
+}
+
+/** Runs a compiler in the folder of a peer. */
+export function runTool(folder: URL, tool: string, args: readonly string[]): void {
+  const cwd = fileURLToPath(folder);
+  const { error, status, stderr } = spawnSync(tool, args, { cwd, encoding: "utf8" });
+  if (error !== undefined)
+    throw new Error(`cannot run ${tool} (${error.message}). Install it and add it to PATH.`);
+  if (status !== 0) throw new Error(`${tool} build failed:\n${stderr.trim()}`);
 }

@@ -7,18 +7,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crashes } from "./crashes.ts";
 import { Load } from "./load.ts";
+import { torment } from "./members.ts";
 import { powerLosses } from "./powerLosses.ts";
 import { countWithStreams } from "./streams.ts";
 import { readOptions, refuse } from "../../scripts/options.mjs";
 import { showProgress } from "../showProgress.ts";
 
 const STREAMS_ROUNDS = 50;
-const USAGE = `Usage: npm run crashloop [-- --minutes M | --rounds N] [--power | --streams] [--raft] [--port N]
+const USAGE = `Usage: npm run crashloop [-- --minutes M | --rounds N] [--power | --streams | --replicate] [--raft] [--port N]
   Kills and pauses broker processes under load, tears their writes, fills their disks,
 and wipes or rolls back their data directories.
   --power    simulate power failures instead, which lose unsynced data
   --streams  instead, kill brokers and Kafka Streams instances that count 20,000 records per round
              with exactly_once_v2, and check every count (needs JDK 17 and Maven)
+  --replicate  instead, kill, pause, remove and add five processes of replicate(), and check that the
+             clients' history is linearizable and that no command was applied twice
   --raft     replicate records with Raft groups instead of ISRs
 Default: 1 minute, or ${STREAMS_ROUNDS} rounds with --streams; port 28100.`;
 
@@ -31,6 +34,7 @@ const { values } = readOptions(USAGE, {
     rounds: { type: "string" },
     power: { type: "boolean", default: false },
     streams: { type: "boolean", default: false },
+    replicate: { type: "boolean", default: false },
     raft: { type: "boolean", default: false },
     port: { type: "string", default: "28100" },
   },
@@ -40,6 +44,13 @@ for (const name of ["minutes", "rounds", "port"] as const) {
   const text = values[name];
   if (text !== undefined && !(Number(text) > 0))
     refuse(`--${name} must be a positive number, not "${text}".`, USAGE);
+}
+
+if (values.replicate) {
+  if (values.power || values.streams || values.raft || values.rounds !== undefined)
+    refuse("--replicate can be combined only with --minutes and --port.", USAGE);
+  console.log(await torment(60 * Number(values.minutes ?? 1), Number(values.port)));
+  process.exit(0);
 }
 
 const mode = values.raft ? "raft" : "isr";

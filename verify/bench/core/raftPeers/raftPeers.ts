@@ -1,8 +1,7 @@
 /** Builds the programs in this folder, which run the Raft workloads on other implementations. */
-import { spawnSync } from "node:child_process";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { runTool } from "../../peers.ts";
 import type { Peer } from "../../suite.ts";
 
 const CACHE = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "chronik-bench");
@@ -13,7 +12,13 @@ export const RAFT_PEERS: readonly Peer[] = [
     supports: () => true,
     build: () => {
       const program = join(CACHE, "etcd");
-      runTool("etcd", "go", ["build", "-buildvcs=false", "-o", program, "."]);
+      runTool(new URL("etcd", import.meta.url), "go", [
+        "build",
+        "-buildvcs=false",
+        "-o",
+        program,
+        ".",
+      ]);
       return program;
     },
   },
@@ -22,7 +27,7 @@ export const RAFT_PEERS: readonly Peer[] = [
     supports: (args) => !args.includes("async"),
     build: () => {
       const target = join(CACHE, "cargo");
-      runTool("raft-rs", "cargo", [
+      runTool(new URL("raft-rs", import.meta.url), "cargo", [
         "build",
         "--release",
         "--locked",
@@ -34,11 +39,3 @@ export const RAFT_PEERS: readonly Peer[] = [
     },
   },
 ];
-
-function runTool(folder: string, tool: string, args: readonly string[]): void {
-  const cwd = fileURLToPath(new URL(folder, import.meta.url));
-  const { error, status, stderr } = spawnSync(tool, args, { cwd, encoding: "utf8" });
-  if (error !== undefined)
-    throw new Error(`cannot run ${tool} (${error.message}). Install it and add it to PATH.`);
-  if (status !== 0) throw new Error(`${tool} build failed:\n${stderr.trim()}`);
-}

@@ -1,0 +1,44 @@
+/** One node of `replicate()` with registers as its state machine, which its parent drives by messages. */
+import { replicate } from "../../core/host/replicate.ts";
+import type { ReplicateOptions, ReplicationError } from "../../core/host/replicate.ts";
+import { Registers } from "../member/registers.ts";
+import type { Command } from "../member/registers.ts";
+
+export type Order =
+  | { readonly kind: "command"; readonly command: Command }
+  | { readonly kind: "addMember" | "removeMember" | "transferLeadership"; readonly address: string }
+  | { readonly kind: "state" };
+
+export type Outcome =
+  | { readonly value: unknown }
+  | Pick<ReplicationError, "code" | "message" | "mayTakeEffect">;
+
+const registers = new Registers();
+const node = await replicate(registers, {
+  ...(JSON.parse(process.argv[2]!) as Pick<ReplicateOptions, "directory" | "address">),
+  electionTimeoutMs: 500,
+  snapshotEntries: 300,
+  onStop: (reason) => {
+    if (reason.code !== "REMOVED") throw reason;
+  },
+});
+
+function execute(order: Order): Promise<unknown> {
+  if (order.kind === "state") return node.read(() => registers.state);
+  if (order.kind !== "command") return node[order.kind](order.address, { timeoutMs: 3_000 });
+  const { command } = order;
+  // Some clients give up so soon that their commands are still on the way.
+  const options = { signal: AbortSignal.timeout(command.id % 50 === 0 ? 2 : 5_000) };
+  if (command.request.type !== "read") return node.propose(command, options);
+  return node.read(() => registers.execute(command.request), options);
+}
+
+process.on("message", ([id, order]: [number, Order]) => {
+  const reply = (outcome: Outcome): void => void process.send!([id, outcome]);
+  execute(order).then(
+    (value) => reply({ value: value ?? null }),
+    ({ code, message, mayTakeEffect }: ReplicationError) => reply({ code, message, mayTakeEffect }),
+  );
+});
+process.on("disconnect", () => process.exit());
+process.send!([0, { value: "started" }]);

@@ -1,0 +1,13 @@
+import { expect, test } from "vitest";
+import { IS_FULL_SCALE } from "../../core/base/testScale.contract.ts";
+import { testPort } from "../../core/host/testing/testPorts.ts";
+import { torment } from "./members.ts";
+
+test(
+  "five processes of replicate() stay linearizable through kills, pauses, joins and removals",
+  { timeout: 300_000 },
+  async () => {
+    const summary = await torment(IS_FULL_SCALE ? 120 : 12, testPort("memberFaults"));
+    expect(summary).toMatch(/linearizable .* Each of [1-9]\d* commands was applied once/);
+  },
+);
