@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
+import { cp } from "node:fs/promises";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import type { AddressInfo } from "node:net";
@@ -43,8 +44,8 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test("the example has at most 150 lines and imports only entry points", () => {
-  expect(source.trimEnd().split("\n").length).toBeLessThanOrEqual(150);
+test("the example has at most 80 lines and imports only entry points", () => {
+  expect(source.trimEnd().split("\n").length).toBeLessThanOrEqual(80);
   const imported = [...source.matchAll(/ from "(.*)";/g)].map(([, name]) => name!);
   expect(imported.filter((name) => !/^(node:|@chronik\/core\/\w+$)/.test(name))).toEqual([]);
 });
@@ -87,6 +88,21 @@ test("the store survives its leader's death, catches up by snapshot, and restart
   await leader();
   for (const id of IDS) {
     expect([await get(id, "color"), await get(id, "key-149")]).toEqual(["blue", "KEY-149"]);
+  }
+});
+
+test("the store opens the directories of release 0.6.0, in which node 3 missed the last write", async () => {
+  const stored = new URL("../../verify/compat/0.6.0/keyValueStore", import.meta.url);
+  await cp(stored, folder, { recursive: true });
+  for (const color of ["grün", "red"]) {
+    await Promise.all(IDS.map(start));
+    await leader();
+    for (const id of IDS) {
+      const values = await Promise.all(["key-1", "key-110", "color"].map((key) => get(id, key)));
+      expect(values).toEqual(["value-1", "value-110", color]);
+    }
+    await put(1, "color", "red");
+    await Promise.all(IDS.map(kill));
   }
 });
 
