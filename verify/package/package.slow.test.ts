@@ -158,6 +158,13 @@ async function kill(child: ChildProcess): Promise<void> {
   if (child.kill("SIGKILL")) await once(child, "exit");
 }
 
+test("the guide's lock service has at most 20 lines besides its state machine", () => {
+  const { source } = examples.find(({ name }) => name === "docs-core-1")!;
+  const lines = source.replace(/^class Locks [^]*?^}/m, "").split("\n");
+  expect(source).toContain("removeMember");
+  expect(lines.filter((line) => line !== "").length).toBeLessThanOrEqual(20);
+});
+
 test("a copy of the key-value store runs against the installed package", async () => {
   user.write("store.mts", readExample("keyValueStore.ts"));
   const [raftPort, httpPort] = [await freePort(), await freePort()];
