@@ -78,7 +78,7 @@ test("the example host elects a leader, replicates, adds a member and sends it a
 test("the guide contains this example", () => {
   const guide = readFileSync(new URL("../../../docs/core.md", import.meta.url), "utf8");
   const source = readFileSync(new URL("host.ts", import.meta.url), "utf8");
-  const shown = /```ts\n([^]*?)```/.exec(guide)?.[1];
+  const shown = /```ts\n([^]*?)```/.exec(guide.split("## A Raft node")[1]!)?.[1];
   expect(shown).toContain(source.slice(source.indexOf("export interface")));
   expect(source.split("\n").length).toBeLessThanOrEqual(41);
 });
