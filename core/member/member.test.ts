@@ -9,7 +9,8 @@ import type { ReplicationError } from "./call.ts";
 import { Calls } from "./calls.ts";
 import { Member } from "./member.ts";
 import type { Packet } from "./packet.ts";
-import { WINDOW } from "./proposals.ts";
+import { Proposals, WINDOW } from "./proposals.ts";
+import { Reads } from "./reads.ts";
 import { STALL_ELECTION_TIMEOUTS } from "./stalls.ts";
 
 const ELECTION_TICKS = 5;
@@ -226,6 +227,47 @@ test("a leader that dies during a snapshot is replaced as soon as its connection
   for (const { member } of nodes) member.disconnected(nodeId(1));
   run(3);
   expect(nodes[2].member.node.lead).toBe(2);
+});
+
+test("a member reports the end of each stall, also of one for the leader's snapshot", () => {
+  const { nodes, faults, run, call } = clusterOf(3, 2);
+  const notices: string[] = [];
+  faults.isLost = (sent) => {
+    if (sent.to === 2 && typeof sent.packet === "string")
+      notices.push(`${sent.from} ${sent.packet}`);
+    return sent.to === 3 && notices.length < 2;
+  };
+  nodes[0].calls.propose(0, call());
+  run(1);
+  expect(notices).toEqual(["1 stalling", "1 resumed", "3 stalling", "3 resumed"]);
+});
+
+test("a late response to an earlier start confirms no read", () => {
+  const { nodes, faults, settle, call, outcomes } = clusterOf(3);
+  const { member, calls } = nodes[1];
+  const earlier = new Reads(member.config.start - 1, ELECTION_TICKS);
+  earlier.add(call(), () => {});
+  earlier.send(member.node);
+  faults.isLost = (sent) => typeOf(sent) === "MsgReadIndex" && outcomes.push("sent") > 1;
+  calls.read(() => "stale", call());
+  settle();
+  expect(outcomes).toEqual(["sent", "sent"]);
+});
+
+test.each([
+  ["an earlier start", { id: 1, start: 0 }],
+  ["a removed member", { id: 3, start: 1 }],
+])("a late request of %s is skipped", (_, { id, start }) => {
+  const { nodes, run, call } = clusterOf(3);
+  nodes[0].calls.removeMember("n3", call());
+  run(1);
+  const late = new Proposals({ id: nodeId(id), start }, ELECTION_TICKS);
+  late.add({ kind: "command", payload: codec.encode(0), call: call(), applied: () => {} });
+  const { node } = nodes[0].member;
+  const { applied } = node;
+  late.send(node);
+  run(1);
+  expect([node.applied - applied, nodes[0].machine.count]).toEqual([1, 0]);
 });
 
 test("a snapshot has the membership of its own index, although the leader's newer one has arrived", () => {

@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { InvariantError } from "../../base/assert.ts";
+import { NO_TERM } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { Call, messageOf, ReplicationError } from "../../member/call.ts";
 import type { Subject } from "../../member/call.ts";
@@ -85,8 +86,8 @@ export class MemberHost {
     const { join, electionTimeoutMs } = this.#settings;
     const { node, state } = this.#member;
     this.#work();
-    // A sole voter has nobody to wait for.
-    if (state.roster.seats.length === 1) this.#step(() => node.campaign());
+    // A new directory may replace a lost one, so it leaves the members that it does not know time to connect.
+    if (state.roster.seats.length === 1 && node.term > NO_TERM) this.#step(() => node.campaign());
     await this.#transport.greet(join, electionTimeoutMs).catch((error) => this.#fail(error));
     if (this.#stopped === null) return void (this.#isStarted = true);
     await this.#stopped.closed.catch(() => {});

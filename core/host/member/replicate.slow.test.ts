@@ -78,7 +78,9 @@ type Node = Awaited<ReturnType<typeof start>>;
 
 /** Starts the founders, and returns the leader first. */
 async function cluster(options: Parameters<typeof start>[1] = {}): Promise<[Node, Node, Node]> {
-  const nodes = await Promise.all(FOUNDERS.map((address) => start(address, options)));
+  const nodes = await Promise.all(
+    FOUNDERS.map((address) => start(address, { electionTimeoutMs: 1_000, ...options })),
+  );
   await nodes[0]!.transferLeadership(A);
   await Promise.all(nodes.map((node) => node.list()));
   return nodes as [Node, Node, Node];
@@ -180,7 +182,7 @@ describe("commands", () => {
 describe("without a quorum", () => {
   test("an error says whether the command may still take effect", async () => {
     const [a, b, c] = await cluster();
-    await Promise.all([b.stop(), c.stop()]);
+    const stopped = Promise.all([b.stop(), c.stop()]);
     await expect(a.propose("sent", { timeoutMs: 1_500 })).rejects.toMatchObject({
       code: "TIMEOUT",
       mayTakeEffect: true,
@@ -192,6 +194,7 @@ describe("without a quorum", () => {
       message: expect.stringMatching(/knows no leader.*did not take effect\.$/),
     });
     await expect(a.read(() => 0, { timeoutMs: 100 })).rejects.toMatchObject({ code: "TIMEOUT" });
+    await stopped;
     expect(await (await start(B)).list()).toEqual(["sent"]);
   });
 
@@ -242,6 +245,7 @@ describe("membership", () => {
 
   test("a member that is added but not running does not vote", async () => {
     const a = await alone();
+    await a.list();
     await expect(a.addMember(B, { timeoutMs: 1_000 })).rejects.toMatchObject({
       mayTakeEffect: true,
       message: expect.stringContaining(`A new member (${B}) votes once it is running`),
@@ -354,6 +358,18 @@ describe("directories", () => {
     expect(await (await start(C, { join: B })).list()).toEqual(["kept"]);
   });
 
+  test("a sole founder with a lost disk does not found a second cluster", async () => {
+    const a = await alone();
+    await start(B, { join: A });
+    await a.addMember(B);
+    await a.stop();
+    rmSync(directoryOf(A), { recursive: true });
+    await expect(alone().then((again) => again.propose(0))).rejects.toMatchObject({
+      code: "LOST_DISK",
+      mayTakeEffect: false,
+    });
+  });
+
   test.each([
     ["{", /member\.json is corrupt/],
     ['{"version":2}', /has version 2/],
@@ -404,7 +420,7 @@ describe("connections", () => {
     const tls = tlsOf("IP:127.0.0.1");
     const [a] = await cluster({ tls, snapshotEntries: 1 });
     await a.propose("secret");
-    const joining = { join: A, electionTimeoutMs: 50 };
+    const joining = { join: A, electionTimeoutMs: 100 };
     const stranger = new TestCertificates(mkdtempSync(join(folder, "stranger-")));
     await expect(start(D, joining)).rejects.toThrow(/the option "tls"/);
     await expect(start(D, { ...joining, tls: tlsOf("IP:127.0.0.1", stranger) })).rejects.toThrow(

@@ -27,7 +27,10 @@ export interface ReplicateOptions<Command = unknown, State = unknown> {
    * Default: 10,000.
    */
   readonly snapshotEntries?: number | undefined;
-  /** The maximum size of a serialized command, at most 512 MiB. Default: 1 MiB. */
+  /**
+   * The maximum size of a serialized command, at most 512 MiB. Heartbeats wait behind a command, so one of tens of
+   * megabytes can cause an election. Default: 1 MiB.
+   */
   readonly commandBytesMax?: number | undefined;
   /** Opens a directory of `openStorage` whose membership has never changed. Node IDs are positions in `founders`, from 1. */
   readonly migration?: Migration<Command, State> | undefined;
