@@ -2,7 +2,7 @@
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkNode, ensureChromium, ensurePackages, root, run, say, tool } from "./install.mjs";
-import { readOptions } from "./options.mjs";
+import { readOptions, refuse } from "./options.mjs";
 
 const USAGE = `Usage: npm run screenshots [-- OPTIONS]
 Renders the important states of the production build in light, in dark and on a phone, and writes
@@ -235,6 +235,7 @@ const server = await preview({
   preview: { port: PORT, strictPort: true, host: "localhost" },
 });
 const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu"] });
+let shotCount = 0;
 for (const { look, ...options } of LOOKS) {
   for (const [name, state] of Object.entries(STATES)) {
     if (name.includes(flags.only)) await shoot(`${look}-${name}`, state, options, savePng);
@@ -252,12 +253,14 @@ for (const { look, ...options } of LOOKS) {
 }
 await browser.close();
 await server.close();
+if (shotCount === 0) refuse(`No state has "${flags.only}" in its name.`, USAGE);
 const shown = join(out, "light-02-election.png");
 if (existsSync(shown)) copyFileSync(shown, join(root, "docs", "screenshot.png"));
 say(`Screenshots are in ${out}`);
 
 /** Captures a state in a new browser context, and prints any console errors. */
 async function shoot(name, { address, heading, bring }, options, save) {
+  shotCount += 1;
   const context = await browser.newContext(options);
   const page = await context.newPage();
   page.on("pageerror", (error) => say(`page error (${name}): ${error.message}`));
