@@ -28,6 +28,7 @@ const FRAME_BYTES_MAX = 2 ** 30;
 /** A connection that makes no progress for this long is closed, unless it carries messages. */
 export const IDLE_MS = 30_000;
 const CONNECTIONS_MAX = 1_000;
+const OUTAGES = ["ECONNREFUSED", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "EAI_AGAIN"];
 
 /** A node's sockets. Each starts with one JSON frame in each direction, and every frame has a checksum. */
 export class Connections {
@@ -102,7 +103,7 @@ export class Connections {
         return null;
       });
       socket.setTimeout(timeoutMs, () => socket.destroy(new Error("it did not respond")));
-      socket.on("close", () => reject(socket.errored ?? new Error(NO_RESPONSE)));
+      socket.on("close", () => reject(mistakeBehind(socket) ?? socket.errored));
     });
   }
 
@@ -126,6 +127,14 @@ export class Connections {
 
 export const NO_RESPONSE =
   'it closed the connection. Check that it is a node, and that the option "tls" is the same on both';
+
+/** Why a connection closed without a response; null if the node is only down or slow. */
+export function mistakeBehind({ errored, readableEnded }: Socket): string | null {
+  if (errored === null) return readableEnded ? NO_RESPONSE : null;
+  const { code = "", message } = errored as NodeJS.ErrnoException;
+  if (OUTAGES.includes(code)) return null;
+  return code === "ECONNRESET" || code === "EPIPE" ? NO_RESPONSE : message.trim();
+}
 
 function readFrames(socket: Socket, first: (json: unknown) => Reader | null): void {
   const splitter = new FrameSplitter(HELLO_BYTES_MAX);

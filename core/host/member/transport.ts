@@ -12,7 +12,7 @@ import { isAddress } from "../broker/net/address.ts";
 import { Links } from "../broker/net/links.ts";
 import { jsonPeerFrame, peerFrame } from "../broker/net/peerFrame.ts";
 import type { Acquaintances } from "./acquaintances.ts";
-import { IDLE_MS, NO_RESPONSE } from "./connections.ts";
+import { IDLE_MS, mistakeBehind, NO_RESPONSE } from "./connections.ts";
 import type { Connections, Hello, Reader } from "./connections.ts";
 import { isIdentity, lostDisk, relationOf, VERSION } from "./identity.ts";
 import type { Identity } from "./identity.ts";
@@ -30,8 +30,6 @@ export interface TransportHost {
   fail(error: unknown): void;
 }
 
-/** These mean that a node is down, which is no mistake. */
-const OUTAGES = ["ECONNREFUSED", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "EAI_AGAIN"];
 /** A node that is killed also closes a connection without a response, but not this many in a row. */
 const FAILURES_BEFORE_WARNING = 3;
 
@@ -114,30 +112,30 @@ export class Transport {
   }
 
   #connect(peer: number, address: string, hello: Hello, accepted: () => Reader | null): Socket {
-    let problem: string | null | undefined;
+    let hasResponded = false;
     const socket = this.#connections.dial(address, hello, (response) => {
-      const { failure } = Object(response) as { failure?: Failure };
-      problem = isIdentity(response) ? this.#meet(response) : (failure?.message ?? NO_RESPONSE);
+      hasResponded = true;
+      const { failure, id } = Object(response) as { failure?: Failure; id?: NodeId };
+      const problem = isIdentity(response)
+        ? this.#meet(response)
+        : (failure?.message ?? NO_RESPONSE);
+      if (problem === null) this.#problems.delete(peer);
+      else this.#noteProblem(peer, address, problem);
       // A removed member's address may belong to a new one.
-      if (problem === null && Object(response).id === peer) {
-        this.#problems.delete(peer);
-        return accepted();
-      }
+      if (problem === null && id === peer) return accepted();
       socket.destroy();
       return null;
     });
     return socket.on("close", () => {
-      const error: NodeJS.ErrnoException | null = socket.errored;
-      const isSilent = error === null && !socket.readableEnded;
-      if (problem === null || (problem === undefined && isSilent)) return;
-      if (OUTAGES.includes(error?.code ?? "")) return void this.#problems.delete(peer);
-      const isClosed = error === null || error.code === "ECONNRESET" || error.code === "EPIPE";
-      this.#noteProblem(peer, address, problem ?? (isClosed ? NO_RESPONSE : error));
+      if (hasResponded) return;
+      const mistake = mistakeBehind(socket);
+      if (mistake === null) this.#problems.delete(peer);
+      else this.#noteProblem(peer, address, mistake);
     });
   }
 
-  #noteProblem(peer: number, address: string, reason: unknown): void {
-    const text = `Cannot connect to the member ${address}: ${messageOf(reason).trim()}.`;
+  #noteProblem(peer: number, address: string, reason: string): void {
+    const text = `Cannot connect to the member ${address}: ${messageOf(reason)}.`;
     const count = (this.#problems.get(peer)?.count ?? 0) + 1;
     this.#problems.set(peer, { text, count });
     if (count === FAILURES_BEFORE_WARNING) process.emitWarning(text);
