@@ -103,6 +103,8 @@ test("the store opens the directories of release 0.6.0, in which node 3 missed t
     }
     await put(1, "color", "red");
     await Promise.all(IDS.map(kill));
+    // The nodes may restart on other Raft ports.
+    ports.splice(0, 3, ...ports.slice(0, 3).reverse());
   }
 });
 

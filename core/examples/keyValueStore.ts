@@ -9,7 +9,9 @@ type Command = { readonly key: string; readonly value?: string };
 
 const HOST = "127.0.0.1";
 const [id = "", directory = "", ports = "", httpPort = ""] = process.argv.slice(2);
-const founders = ports.split(",").map((port) => `${HOST}:${Number(port)}`);
+// A node keeps its address, such as "node:1", even if it restarts on another port.
+const endpoints = Object.fromEntries(ports.split(",").map((port, at) => [`node:${at + 1}`, +port]));
+const founders = Object.keys(endpoints);
 
 let values = new Map<string, string>();
 const store = {
@@ -21,8 +23,9 @@ const store = {
 const parse = (data: Uint8Array) => JSON.parse(Buffer.from(data).toString());
 const node = await replicate(store, {
   directory,
-  address: founders[Number(id) - 1] ?? `the founder with ID ${id}`,
+  address: `node:${id}`,
   founders,
+  endpoints,
   snapshotEntries: 100,
   commandBytesMax: 2 ** 29,
   // Until release 0.7.0, this example ran a Ready loop of its own, and stored JSON.

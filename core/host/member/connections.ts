@@ -1,7 +1,12 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import type { Server, Socket } from "node:net";
-import { createServer as createTlsServer, Server as TlsServer } from "node:tls";
+import {
+  checkServerIdentity,
+  createServer as createTlsServer,
+  Server as TlsServer,
+} from "node:tls";
+import type { PeerCertificate } from "node:tls";
 import { messageOf } from "../../member/call.ts";
 import { FrameSplitter } from "../../wire/index.ts";
 import { hostAndPort } from "../broker/net/address.ts";
@@ -33,6 +38,7 @@ const OUTAGES = ["ECONNREFUSED", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "EA
 /** A node's sockets. Each starts with one JSON frame in each direction, and every frame has a checksum. */
 export class Connections {
   readonly #security: Security;
+  readonly #endpoints: Settings["endpoints"];
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   readonly #endRenewals: () => void;
@@ -40,7 +46,8 @@ export class Connections {
   readonly #early: Socket[] = [];
   #accept: (socket: Socket) => void = (socket) => void this.#early.push(socket);
 
-  private constructor({ tls }: Settings) {
+  private constructor({ tls, endpoints }: Settings) {
+    this.#endpoints = endpoints;
     this.#security = new Security({ tls, clientCertificates: "required" });
     const options = { noDelay: true, keepAlive: true };
     const { serverOptions } = this.#security;
@@ -58,13 +65,14 @@ export class Connections {
   }
 
   static async listen(settings: Settings): Promise<Connections> {
-    const { address, tls } = settings;
+    const { endpoints, tls } = settings;
+    const address = endpoints[settings.address] ?? settings.address;
     const connections = new Connections(settings);
     try {
       await once(connections.#server.listen(hostAndPort(address)), "listening");
     } catch (cause) {
       await connections.close();
-      const fix = 'Check that the option "address" names this machine and a free port.';
+      const fix = "Check that it names this machine and a free port.";
       throw new Error(`Cannot listen on ${address}: ${messageOf(cause)}. ${fix}`, { cause });
     }
     // An error such as too many open files is transient.
@@ -88,7 +96,15 @@ export class Connections {
 
   /** Connects to a node. Unless `responded` is called, the socket closes, with `errored` as the reason if there is one. */
   dial(address: string, hello: Hello, responded: (response: unknown) => Reader | null): Socket {
-    const socket = this.#track(connectSocket(hostAndPort(address), this.#security.credentials.tls));
+    const { tls } = this.#security.credentials;
+    const verifying = tls && {
+      ...tls,
+      // A certificate is for the member's address, whichever endpoint leads there.
+      checkServerIdentity: (_: string, certificate: PeerCertificate) =>
+        checkServerIdentity(hostAndPort(address).host, certificate),
+    };
+    const endpoint = hostAndPort(this.#endpoints[address] ?? address);
+    const socket = this.#track(connectSocket(endpoint, verifying));
     readFrames(socket, responded);
     socket.write(jsonPeerFrame(hello));
     return socket;

@@ -12,6 +12,7 @@ export interface Settings extends ReplicateOptions {
   readonly address: string;
   readonly founders: readonly string[] | undefined;
   readonly join: string | undefined;
+  readonly endpoints: Readonly<Record<string, string>>;
   readonly electionTimeoutMs: number;
   readonly snapshotEntries: number;
   readonly commandBytesMax: number;
@@ -27,6 +28,7 @@ export function settingsOf(options: ReplicateOptions): Settings {
     optional: {
       founders: custom((list) => Array.isArray(list) && list.length > 0, "a list of addresses"),
       join: ADDRESS,
+      endpoints: OBJECT,
       tls: OBJECT,
       onLeaderChange: FUNCTION,
       onStop: FUNCTION,
@@ -46,6 +48,18 @@ export function settingsOf(options: ReplicateOptions): Settings {
   const address = addressOf(WHERE, options.address);
   const founders = options.founders?.map((founder) => addressOf(WHERE, founder, "each founder"));
   const join = options.join === undefined ? undefined : addressOf(WHERE, options.join);
+  const endpoints = Object.fromEntries(
+    Object.entries(options.endpoints ?? {}).map(([key, endpoint]) => {
+      const member = addressOf(WHERE, key, "each key of endpoints");
+      checkValue(
+        WHERE,
+        `the endpoint of ${key}`,
+        endpoint,
+        member === address ? ENDPOINT : ADDRESS,
+      );
+      return [member, spelled(endpoint)];
+    }),
+  );
   if ((founders === undefined) === (join === undefined)) {
     throw new TypeError(
       `${WHERE}: pass either "founders", to create a cluster, or "join", to join a running one.`,
@@ -65,6 +79,7 @@ export function settingsOf(options: ReplicateOptions): Settings {
     address,
     founders,
     join,
+    endpoints,
     electionTimeoutMs,
     snapshotEntries,
     commandBytesMax,
@@ -82,7 +97,11 @@ export function checkCallOptions(where: string, options: CallOptions): void {
 
 export function addressOf(where: string, value: Address, name: string = "the address"): string {
   checkValue(where, name, value, ADDRESS);
-  const { host, port } = hostAndPort(withHost(value));
+  return spelled(value);
+}
+
+function spelled(address: Address): string {
+  const { host, port } = hostAndPort(withHost(address));
   return `${isIP(host) === 6 ? `[${host}]` : host}:${port}`.toLowerCase();
 }
 
@@ -91,12 +110,17 @@ function withHost(address: Address): string {
   return /^\d+$/.test(text) ? `127.0.0.1:${text}` : text;
 }
 
-const ADDRESS: AnyField = custom((value) => {
+function isEndpoint(value: unknown): value is Address {
   if (typeof value !== "string" && typeof value !== "number") return false;
-  const address = withHost(value);
-  const isWildcard = ["0.0.0.0", "::"].includes(hostAndPort(address).host);
-  return /^([\w.-]+|\[[\w:.%]+\]):\d+$/.test(address) && isAddress(address) && !isWildcard;
-}, 'a port or a "HOST:PORT" that other nodes can connect to');
+  return /^([\w.-]+|\[[\w:.%]+\]):\d+$/.test(withHost(value)) && isAddress(withHost(value));
+}
+
+const ENDPOINT: AnyField = custom(isEndpoint, 'a port or a "HOST:PORT"');
+
+const ADDRESS: AnyField = custom(
+  (value) => isEndpoint(value) && !["0.0.0.0", "::"].includes(hostAndPort(withHost(value)).host),
+  `${ENDPOINT.noun} that other nodes can connect to`,
+);
 
 const SYNCHRONOUS: AnyField = custom(
   (value) => typeof value === "function" && !types.isAsyncFunction(value),

@@ -443,6 +443,27 @@ describe("connections", () => {
     await expect(b.propose(0, { timeoutMs: 1 })).rejects.toThrow(problem);
   });
 
+  test("members keep their addresses and certificates when their endpoints change", async () => {
+    const certificates = new TestCertificates(folder);
+    const founders = ["a.test:1", "b.test:2"];
+    const startAt = (...places: string[]) =>
+      Promise.all(
+        founders.map((address) => {
+          const [host = ""] = address.split(":");
+          const tls = {
+            keystore: certificates.issue(host, `DNS:${host}`),
+            truststore: certificates.ca,
+          };
+          const endpoints = Object.fromEntries(founders.map((each, at) => [each, places[at]!]));
+          return start(address, { founders, endpoints, tls });
+        }),
+      );
+    const before = await startAt(A, B);
+    await before[0]!.propose("kept");
+    await Promise.all(before.map((node) => node.stop()));
+    expect(await (await startAt(C, A))[1]!.list()).toEqual(["kept"]);
+  });
+
   test("an address that others may reach causes a warning without TLS", async () => {
     const { lookup } = dns;
     vi.spyOn(dns, "lookup").mockImplementation(((_: string, ...rest: [never, never]) =>
@@ -450,6 +471,13 @@ describe("connections", () => {
     const address = `node.test:${testPort("member")}`;
     await start(address, { founders: [address] });
     expect(warnings).toEqual([expect.stringContaining(`Anyone who can reach ${address}`)]);
+  });
+
+  test("an endpoint that leads to the wrong member is named in a warning", async () => {
+    await start(C);
+    await start(A, { endpoints: { [B]: C } });
+    const problem = `Cannot connect to the member ${B}: ${C} responds in its place.`;
+    await vi.waitFor(() => expect(warnings).toEqual([problem]), WAIT);
   });
 
   test("a port alone is on the loopback interface", async () => {
@@ -483,6 +511,7 @@ describe("arguments", () => {
     [{ founders: [B, C] }, /not one of the founders/],
     [{ founders: [A, "http://x:1"] }, /each founder must be a port or/],
     [{ address: "0.0.0.0:7001" }, /that other nodes can connect to/],
+    [{ endpoints: { [B]: "0.0.0.0:1" } }, /endpoint of .* that other nodes can connect to/],
     [{ address: 0 }, /address must be/],
     [{ electionTimeout: 5 }, /unknown option "electionTimeout".*electionTimeoutMs/],
     [{ tls: { keystore: "x" } as never }, /truststore is required/],

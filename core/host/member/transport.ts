@@ -115,14 +115,11 @@ export class Transport {
     let hasResponded = false;
     const socket = this.#connections.dial(address, hello, (response) => {
       hasResponded = true;
-      const { failure, id } = Object(response) as { failure?: Failure; id?: NodeId };
-      const problem = isIdentity(response)
-        ? this.#meet(response)
-        : (failure?.message ?? NO_RESPONSE);
+      const problem = this.#problemWith(response, address);
       if (problem === null) this.#problems.delete(peer);
       else this.#noteProblem(peer, address, problem);
       // A removed member's address may belong to a new one.
-      if (problem === null && id === peer) return accepted();
+      if (problem === null && (response as Identity).id === peer) return accepted();
       socket.destroy();
       return null;
     });
@@ -132,6 +129,15 @@ export class Transport {
       if (mistake === null) this.#problems.delete(peer);
       else this.#noteProblem(peer, address, mistake);
     });
+  }
+
+  /** Returns why the response is not that of a peer with this address, or null. */
+  #problemWith(response: unknown, address: string): string | null {
+    if (!isIdentity(response)) return Object(response).failure?.message ?? NO_RESPONSE;
+    const isElsewhere = response.address !== address;
+    return (
+      this.#meet(response) ?? (isElsewhere ? `${response.address} responds in its place` : null)
+    );
   }
 
   #noteProblem(peer: number, address: string, reason: string): void {

@@ -14,6 +14,11 @@ export interface ReplicateOptions<Command = unknown, State = unknown> {
   readonly founders?: readonly Address[] | undefined;
   /** Any running member. At its first start, the node asks that member to add it. Later, that member may be gone. */
   readonly join?: Address | undefined;
+  /**
+   * Maps a member's address to the place where this node reaches it, if the two differ, as behind a forwarded port.
+   * The entry for its own address is where it listens, such as `"0.0.0.0:7001"`. Unlike addresses, these may change.
+   */
+  readonly endpoints?: Readonly<Record<string, Address>> | undefined;
   /** Encrypts the connections, and admits only nodes whose certificate is valid for their address. */
   readonly tls?: TlsOptions | undefined;
   /** Receives the leader's address whenever it changes, or null when this node knows no leader. */
