@@ -51,7 +51,7 @@ export type Failure = Pick<ReplicationError, "code" | "message" | "cause">;
 export const messageOf = (error: unknown): string =>
   (error instanceof Error ? error.message : String(error)).replace(/\.$/, "");
 
-/** What a call asks for, as its errors name it. */
+/** The noun that a call's errors use for its request. */
 export type Subject = "command" | "change" | "read";
 
 /** A caller that waits for a member. Only its first outcome counts. */

@@ -11,7 +11,7 @@ import type { Seat, Verdict } from "./roster.ts";
 export const WAITING_CALLS_MAX = 65_536;
 export const WAITING_BYTES_MAX = 67_108_864;
 
-/** The operations that a member offers its callers. The host calls `tick` and `check` after those of the member. */
+/** The operations that a member offers its callers. The host calls `check` after each `work` of the member. */
 export class Calls {
   readonly #member: Member;
   readonly #commandBytesMax: number;
@@ -19,7 +19,6 @@ export class Calls {
   /** The calls that wait for the membership or the leader to change, each with a function that may end it. */
   readonly #watches = new Map<Call, () => void>();
   #failure: Failure | null = null;
-  #ticks = 0;
 
   constructor(member: Member, commandBytesMax: number) {
     this.#member = member;
@@ -60,7 +59,7 @@ export class Calls {
     });
   }
 
-  /** Without an address, finishes once another member than this one leads. */
+  /** Without an address, finishes once any other member leads. */
   transferLeadership(address: string | undefined, call: Call): void {
     if (!this.#accept(call)) return;
     const { node, reads, config } = this.#member;
@@ -72,20 +71,16 @@ export class Calls {
       if (node.lead === target.id) return call.finish();
       if (attempt.term !== node.term) {
         // The leader takes no commands during a transfer, so it gets one attempt.
-        attempt = { term: node.term, endTick: this.#ticks + 2 * config.electionTicks };
+        attempt = { term: node.term, endTick: this.#member.ticks + 2 * config.electionTicks };
         call.mayTakeEffect = true;
         node.transferLeader(target.id);
-      } else if (this.#ticks > attempt.endTick) {
+      } else if (this.#member.ticks > attempt.endTick) {
         const message = `${target.address} did not become the leader. Check that it is running and has caught up.`;
         call.fail({ code: "TIMEOUT", message });
       }
     };
     // The read makes the roster current.
     reads.add(call, () => this.#watch(call, transfer));
-  }
-
-  tick(): void {
-    this.#ticks++;
   }
 
   check(): void {

@@ -105,6 +105,10 @@ export class Member {
     this.#compaction = new Compaction(storage, config.snapshotEntries);
   }
 
+  get ticks(): number {
+    return this.#ticks;
+  }
+
   /** Why this member takes no more calls; null while it is a member. */
   get removal(): Failure | null {
     if (!this.#removal.isKnown(this.state.roster)) return null;

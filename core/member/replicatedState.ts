@@ -102,8 +102,11 @@ export class ReplicatedState {
   snapshot(): Uint8Array {
     const { machine, codec } = this.#config;
     try {
-      const [roster, sessions] = [this.roster.save(), this.sessions.save()];
-      const saved: Saved = { roster, sessions, state: machine.snapshot() };
+      const saved: Saved = {
+        roster: this.roster.save(),
+        sessions: this.sessions.save(),
+        state: machine.snapshot(),
+      };
       const data = codec.encode(saved, SNAPSHOT_MAGIC);
       if (data.length <= SNAPSHOT_BYTES_MAX) return data;
       throw new RangeError(`It has ${data.length} bytes, but the limit is ${SNAPSHOT_BYTES_MAX}`);

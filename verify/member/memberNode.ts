@@ -1,6 +1,5 @@
 import { joinBytes, NO_BYTES } from "../../core/base/bytes.ts";
 import { nodeName } from "../../core/base/format.ts";
-import { nodeId } from "../../core/base/ids.ts";
 import type { Index, NodeId } from "../../core/base/ids.ts";
 import { utf8Decode, utf8Encode } from "../../core/base/utf8.ts";
 import { ReplicationError } from "../../core/member/call.ts";
@@ -8,7 +7,8 @@ import { Calls } from "../../core/member/calls.ts";
 import { Member } from "../../core/member/member.ts";
 import type { Packet } from "../../core/member/packet.ts";
 import type { Codec } from "../../core/member/replicatedState.ts";
-import { confStateOf, MemoryStorage } from "../../core/raft/index.ts";
+import { Roster } from "../../core/member/roster.ts";
+import { MemoryStorage } from "../../core/raft/index.ts";
 import type { ConfState, HardState, Ready } from "../../core/raft/index.ts";
 import type { ActionBody } from "../../core/sim/actions/actions.ts";
 import type { Call } from "../../core/sim/explore/faults/simWorld.ts";
@@ -67,7 +67,7 @@ export class MemberNode implements WorldNode<Call> {
     this.id = world.founders.includes(this.address) ? node : null;
     this.#world = world;
     this.#chance = splitChance(world.seed, "host", node, 0);
-    this.#storage = new MemoryStorage(confStateOf(world.founders.map((_, at) => nodeId(at + 1))));
+    this.#storage = new MemoryStorage(Roster.of(world.founders).confState);
   }
 
   get isRunning(): boolean {
@@ -133,7 +133,7 @@ export class MemberNode implements WorldNode<Call> {
     const tick = (): void => {
       if (this.life !== life) return;
       world.startTimer(tickUs, tick);
-      if (this.paused === null) this.step(({ calls }) => (member.tick(), calls.tick()));
+      if (this.paused === null) this.step(() => member.tick());
     };
     this.life = life;
     world.startTimer(this.#chance.between(1, tickUs), tick);

@@ -17,6 +17,8 @@ export const OBJECT: AnyField = custom(isObject, "an object");
 /** For a value that is validated elsewhere. */
 export const ANY: AnyField = custom(() => true, "a value");
 export const BROKER: AnyField = custom(isBrokerId, 'a broker, such as 2 or "n2"');
+/** Node.js fires a longer timer immediately. */
+export const TIMER_MAX_MS = 2 ** 31 - 1;
 export const TIMEOUT_MS: AnyField = custom(
   (value) => typeof value === "number" && value >= 0,
   "a number of milliseconds, 0 or more",

@@ -1,11 +1,9 @@
 import type { World } from "../../sim/index.ts";
+import { TIMER_MAX_MS } from "./arguments.ts";
 import { clearTimeout, requireRealTimers, setTimeout } from "./realTimers.ts";
 
 /** Returns why the condition is not met, or null if it is. Throws if it can no longer be met. */
 export type Check = (world: World) => string | null;
-
-/** Node.js fires a timer with a longer delay immediately. */
-const TIMER_MAX_MS = 2 ** 31 - 1;
 
 interface Waiting {
   readonly check: Check;

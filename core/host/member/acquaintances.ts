@@ -39,7 +39,7 @@ export class Acquaintances {
         return "its directory is not the one that it had before";
       case "replacing":
         throw lostDisk(
-          `${other.address} knows ${address} with another directory than ${this.#directory}, which is new or belongs to another cluster.`,
+          `${other.address} has a different directory on record for ${address}, so ${this.#directory} is new or belongs to another cluster.`,
           address,
         );
     }

@@ -2,6 +2,7 @@ import { formatList } from "../../base/format.ts";
 import { NO_INDEX, nodeId } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { ReplicationError } from "../../member/call.ts";
+import { Roster } from "../../member/roster.ts";
 import { confStateOf } from "../../raft/index.ts";
 import { newDiskId } from "../storage/disk/identity.ts";
 import type { FileStorage } from "../storage/fileStorage.ts";
@@ -28,7 +29,7 @@ export async function openDirectory(
   const stored = readIdentity(directory);
   if (stored !== null) checkOwner(stored, settings);
   const { id, founders } = stored ?? (await admissionOf(settings, join));
-  const initialVoters = founders.map((_, at) => nodeId(at + 1));
+  const initialVoters = Roster.of(founders).confState.voters;
   const trailingEntries = Math.floor(snapshotEntries / 10);
   const storage = await openStorage(directory, { id, initialVoters, trailingEntries });
   try {

@@ -9,7 +9,7 @@ import { replaceFileSync } from "../storage/disk/directorySync.ts";
 import { readOptionalText } from "../terminal/readWholeFile.ts";
 
 export const MEMBER_FILE = "member.json";
-/** Of this file, the log's entries and snapshots, and the messages between nodes. */
+/** The format version of this file, of the log's entries and snapshots, and of the messages between nodes. */
 export const VERSION = 1;
 
 /** Ties a directory to its node and cluster. Two nodes exchange it whenever they connect. */

@@ -8,12 +8,12 @@ import type { Subject } from "../../member/call.ts";
 import { Calls } from "../../member/calls.ts";
 import { Member } from "../../member/member.ts";
 import type { StateMachine } from "../../member/replicatedState.ts";
+import { TIMER_MAX_MS } from "../cluster/arguments.ts";
 import { Acquaintances } from "./acquaintances.ts";
 import { V8_CODEC } from "./codec.ts";
 import type { Connections } from "./connections.ts";
 import type { OpenDirectory } from "./directory.ts";
 import { ADMISSION_ELECTION_TIMEOUTS } from "./joining.ts";
-import { TIMER_MS_MAX } from "./options.ts";
 import type { Settings } from "./options.ts";
 import { Transport } from "./transport.ts";
 import type { CallOptions, NodeStatus } from "./types.ts";
@@ -112,7 +112,7 @@ export class MemberHost {
             .join(" ");
           call.fail({ code: "TIMEOUT", message });
         },
-        Math.min(timeoutMs, TIMER_MS_MAX),
+        Math.min(timeoutMs, TIMER_MAX_MS),
       );
       call.onEnd(() => clearTimeout(timer));
       this.#schedule();
@@ -167,7 +167,6 @@ export class MemberHost {
   #tick(): void {
     this.#step(() => {
       this.#member.tick();
-      this.#calls.tick();
       this.#transport.connectAll();
     });
   }

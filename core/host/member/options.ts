@@ -19,8 +19,6 @@ export interface Settings extends ReplicateOptions {
 }
 
 const WHERE = "replicate()";
-/** Node.js fires a longer timer immediately. */
-export const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export function settingsOf(options: ReplicateOptions): Settings {
   checkFields(WHERE, options, {

@@ -23,7 +23,7 @@ export interface ReplicateOptions<Command = unknown, State = unknown> {
   readonly tls?: TlsOptions | undefined;
   /** Receives the leader's address whenever it changes, or null when this node knows no leader. */
   readonly onLeaderChange?: ((leader: string | null) => void) | undefined;
-  /** Called once if the node stops by itself, because it failed or was removed. Default: a process warning. */
+  /** Called once if the node stops because it failed or was removed. Default: a process warning. */
   readonly onStop?: ((reason: ReplicationError) => void) | undefined;
   /** An election starts after one to two times this time without a leader. Default: 1,000. */
   readonly electionTimeoutMs?: number | undefined;
@@ -73,10 +73,10 @@ export interface ReplicatedNode<Command = unknown, Result = unknown> {
   readonly addMember: (address: Address, options?: CallOptions) => Promise<void>;
   /**
    * Resolves once the member is removed, which waits until a majority of the remaining voters have caught up.
-   * A removed node stops by itself.
+   * The removed node then stops.
    */
   readonly removeMember: (address: Address, options?: CallOptions) => Promise<void>;
-  /** Resolves once the voter at this address leads or, without an address, any other node than this one. */
+  /** Resolves once the voter at this address leads or, without an address, any other node. */
   readonly transferLeadership: (address?: Address, options?: CallOptions) => Promise<void>;
   /** This node's current view, which may be outdated. */
   readonly status: () => NodeStatus;

@@ -23,7 +23,7 @@ const isLeader = ({ life }: MemberNode): boolean => life?.member.node.role === "
 const anyRunning = (host: Host): MemberNode =>
   host.pick(host.world.processes.filter(({ isRunning }) => isRunning)) ?? host.anyNode();
 
-/** A call works on any member, so half of them go to another one than the explorer's usual choice, the leader. */
+/** A call works on any member, so half of the calls go to a random one instead of the leader. */
 const somewhere = (host: Host, at: MemberNode): number =>
   (at.isRunning && host.oneIn(2) ? at : anyRunning(host)).node;
 

@@ -1,4 +1,5 @@
 import type { World } from "../../../sim/index.ts";
+import { TIMER_MAX_MS } from "../arguments.ts";
 import type { ClusterContext } from "../context.ts";
 import { nowMs } from "../realTimers.ts";
 
@@ -13,8 +14,6 @@ export class NotYet extends Error {}
 
 /** Longer than any election. */
 const TIMEOUT_MS = 10_000;
-/** The longest delay that a timer supports. */
-const FOREVER_MS = 2 ** 31 - 1;
 
 export interface CallOptions {
   readonly timeoutMs?: number | undefined;
@@ -61,7 +60,7 @@ export class Call {
       }
       return null;
     };
-    await this.context.wait(check, { timeoutMs: FOREVER_MS });
+    await this.context.wait(check, { timeoutMs: TIMER_MAX_MS });
     return settle();
   }
 
