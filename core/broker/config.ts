@@ -122,6 +122,11 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    */
   readonly partialFetches?: boolean;
   /**
+   * A partition's Raft group that has been idle for an election timeout stops its timers, and shares one heartbeat
+   * with the other idle groups. Waits for metadata version 2. Default: every group sends its own heartbeats.
+   */
+  readonly quiesceGroups?: boolean;
+  /**
    * A proposal that has not taken effect is retried after this long. It cannot be too short, because the first
    * attempt still counts and its copies have no effect. Default: 1,000,000.
    */

@@ -1,6 +1,7 @@
 /** A broker's work must not grow with the partitions and requests that are not involved in it. */
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { offset } from "../base/ids.ts";
+import { RawNode } from "../raft/index.ts";
 import { ErrorCode } from "../wire/index.ts";
 import type { BrokerConfig } from "./config.ts";
 import { SHIPPED_TUNING } from "./productionConfig.ts";
@@ -69,10 +70,25 @@ describe("next to ten times as many idle partitions", () => {
     expect(many).toBeLessThanOrEqual(few!);
   });
 
+  test("Raft groups send no more messages, and run no more timers", () => {
+    const [few, many] = [6, 60].map((idleCount) => {
+      const cluster = clusterWith(idleCount, "raft");
+      cluster.run(1_000_000);
+      let messageCount = 0;
+      cluster.onOutput = (_, { kind }) => void (messageCount += Number(kind === "send"));
+      const tick = vi.spyOn(RawNode.prototype, "tick");
+      cluster.run(4_000_000);
+      const tickCount = tick.mock.calls.length;
+      vi.restoreAllMocks();
+      return { messageCount, tickCount };
+    });
+    expect(many).toEqual(few);
+  });
+
   test.each(["isr", "raft"])("a write in %s mode does the same work", (mode) => {
     const [few, many] = [6, 60].map((idleCount) => {
       const cluster = clusterWith(idleCount, mode);
-      // Raft groups tick even if they are idle, so the write must end before the next tick.
+      // Some ticks visit idle Raft groups, so the write must end before the next tick.
       cluster.run(130_000 - (cluster.nowUs % 100_000));
       return workOf(() => write(cluster, "busy"));
     });

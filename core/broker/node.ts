@@ -275,6 +275,8 @@ export class BrokerNode {
         return this.#controller.heartbeat(origin, request);
       case "copyRecords":
         return this.serving.raftPartitions.receivePiece(origin, request);
+      case "groupHeartbeat":
+        return this.serving.raftPartitions.receiveHeartbeats(origin, request);
       case "join":
       case "fetch":
       case "produce":

@@ -17,6 +17,7 @@ export const SHIPPED_TUNING = {
   syncTogether: true,
   announceSyncs: true,
   partialFetches: true,
+  quiesceGroups: true,
   logRetentionCheckIntervalMs: 300_000,
   queuedRequestBytesMax: 8 * MIB,
   unwrittenBytesMax: 32 * MIB,

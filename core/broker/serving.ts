@@ -283,7 +283,7 @@ export class Serving {
     else this.#members.join(origin, request);
   }
 
-  /** Responses to heartbeats need no handling. */
+  /** Responses to broker heartbeats need no handling. */
   peerResponse(from: NodeId, correlationId: number, response: Response): void {
     if (response.api === "fetch") this.#fetcher.handleResponse(from, correlationId, response);
     else if (response.api === "produce")
@@ -292,6 +292,8 @@ export class Serving {
       this.#transactions?.responded(correlationId, response);
     else if (response.api === "copyRecords")
       this.raftPartitions.copies.responded(from, correlationId, response);
+    else if (response.api === "groupHeartbeat")
+      this.raftPartitions.heartbeatsResponded(from, response);
     else this.#forwarding.handleResponse(correlationId, response);
   }
 

@@ -263,8 +263,11 @@ export type {
   CopyRecordsRequest,
   CopyRecordsResponse,
   DiskStatusRequest,
+  GroupHeartbeatRequest,
+  GroupHeartbeatResponse,
   JoinRequest,
   JoinResponse,
+  QuiescentGroup,
 } from "./interBroker.ts";
 export type { Request, Response } from "./request.ts";
 export type * from "./opaque.ts";

@@ -107,3 +107,22 @@ export interface CopyRecordsResponse {
   readonly group: number;
   readonly nextOffset: Offset;
 }
+
+/** Replaces the heartbeats of all quiescent Raft groups that the sender leads and the receiver follows. */
+export interface GroupHeartbeatRequest {
+  readonly api: "groupHeartbeat";
+  readonly groups: readonly QuiescentGroup[];
+}
+/** A partition's Raft group that has nothing to replicate. */
+export interface QuiescentGroup {
+  readonly group: number;
+  readonly term: number;
+  /** The leader's last and committed entry; 0 if the receiver has not acknowledged it. */
+  readonly commit: number;
+}
+/** Replaces the responses to those heartbeats. */
+export interface GroupHeartbeatResponse {
+  readonly api: "groupHeartbeat";
+  /** The groups that must resume, because the responder lacks them, is behind or knows another leader. */
+  readonly rejectedGroups: readonly number[];
+}

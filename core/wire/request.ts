@@ -6,6 +6,8 @@ import type {
   CopyRecordsRequest,
   CopyRecordsResponse,
   DiskStatusRequest,
+  GroupHeartbeatRequest,
+  GroupHeartbeatResponse,
   JoinRequest,
   JoinResponse,
 } from "./interBroker.ts";
@@ -17,6 +19,7 @@ export type Request =
   | JoinRequest
   | DiskStatusRequest
   | CopyRecordsRequest
+  | GroupHeartbeatRequest
   | AdminRequest;
 /** The response to any `Request`: Kafka's, and those that only Chronik's brokers and console exchange. */
 export type Response =
@@ -24,4 +27,5 @@ export type Response =
   | BrokerHeartbeatResponse
   | JoinResponse
   | CopyRecordsResponse
+  | GroupHeartbeatResponse
   | AdminResponse;

@@ -42,6 +42,8 @@ export interface GroupPeers {
   readonly canVote: () => boolean;
   /** False if the message is for a removed member, even if that is still in the group's configuration. */
   readonly isReachable: (member: NodeId, message?: Message) => boolean;
+  /** Decides between successors with equal logs, because a quiescent leader does not notice that one has died. */
+  readonly isAlive?: (member: NodeId) => boolean;
   readonly send: (message: Message) => void;
 }
 
@@ -341,6 +343,7 @@ export class ReadyLoop {
     for (const one of progress) {
       if (one.id === this.raft.id || one.learner || !one.recentActive) continue;
       if (to === null || one.match > to.match) to = one;
+      else if (one.match === to.match && this.#peers.isAlive?.(to.id) === false) to = one;
     }
     return to?.id;
   }

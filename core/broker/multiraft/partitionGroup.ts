@@ -3,7 +3,7 @@ import type { Index, NodeId, Term } from "../../base/ids.ts";
 import type { PartitionKey, PartitionMetadata } from "../../metadata/index.ts";
 import type { RawNode } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import type { CurrentLeader } from "../../wire/index.ts";
+import type { CurrentLeader, QuiescentGroup } from "../../wire/index.ts";
 import type { GroupReads } from "../consensus/groupReads.ts";
 import type { OpenReady } from "../consensus/openReady.ts";
 import type { ReadyLoop } from "../consensus/readyLoop.ts";
@@ -15,13 +15,22 @@ import type { MemberSnapshots } from "./memberSnapshots.ts";
 import type { PartitionState, RaftProposal } from "./partitionState.ts";
 import { batchEntry } from "./producerEntries.ts";
 
+/** The state of a quiescent member, in the ticks that `Quiescence` counts. */
+export interface StoppedTimers {
+  /** When the timers stopped or, on a follower, the leader last listed the group. */
+  sinceTick: number;
+  dueAtTick: number;
+  /** How a leader lists the group to each follower's broker; null on a follower. */
+  readonly followers: ReadonlyMap<NodeId, QuiescentGroup> | null;
+}
+
 /**
  * One partition's Raft group on this node.
  *
  * Only the leader serves reads and writes. As in Kafka, it does not confirm its leadership for each read. It
  * starts serving reads once it has applied an entry of its own term, because until then it may not know all
  * committed records. An isolated leader may serve stale records until CheckQuorum makes it step down, at most
- * one election timeout later.
+ * two election timeouts later.
  */
 export class PartitionGroup {
   readonly key: PartitionKey;
@@ -39,6 +48,10 @@ export class PartitionGroup {
   isWaiting = false;
   /** The number of remaining ticks during which this node campaigns whenever the group has no leader. */
   campaignTicks = 0;
+  /** Null unless the group is quiescent. */
+  stoppedTimers: StoppedTimers | null = null;
+  /** The tick of the last input other than a response to a heartbeat. */
+  activeAtTick = 0;
   #leadership: GroupLeadership;
   #leader: NodeId = NO_NODE;
   #term: Term;

@@ -16,7 +16,12 @@ import { entriesSizeBytes } from "../../raft/log/entrySize.ts";
 import { RawNode } from "../../raft/rawNode.ts";
 import type { WalWriter } from "../../wal/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import type { CopyRecordsRequest, CurrentLeader } from "../../wire/index.ts";
+import type {
+  CopyRecordsRequest,
+  CurrentLeader,
+  GroupHeartbeatRequest,
+  GroupHeartbeatResponse,
+} from "../../wire/index.ts";
 import type { Clock } from "../clock.ts";
 import type { BrokerConfig } from "../config.ts";
 import { GroupReads } from "../consensus/groupReads.ts";
@@ -43,6 +48,7 @@ import { PartitionGroup } from "./partitionGroup.ts";
 import { PartitionState } from "./partitionState.ts";
 import type { RaftProposal } from "./partitionState.ts";
 import { expiryEntry } from "./producerEntries.ts";
+import { Quiescence } from "./quiescence.ts";
 
 export type { RaftProposal } from "./partitionState.ts";
 
@@ -77,8 +83,6 @@ interface RaftPartitionsParts {
 /**
  * Manages this node's replicas of partitions in "raft" mode. Each partition has its own Raft group. All
  * groups share the node's WAL, so concurrent appends are combined into one disk write.
- *
- * Ticking an idle group is cheap and allocates nothing. Leaders send separate heartbeats for each group.
  */
 export class RaftPartitions {
   readonly copies: OutgoingCopies;
@@ -88,6 +92,7 @@ export class RaftPartitions {
   readonly #isReachable: GroupPeers["isReachable"];
   /** Null if events are disabled. */
   readonly #observer: EntryObserver | null;
+  readonly #quiescence: Quiescence;
   readonly #groups = new Map<PartitionKey, PartitionGroup>();
   readonly #byNumber = new Map<number, PartitionGroup>();
   readonly #leaders = new Map<PartitionKey, CurrentLeader>();
@@ -119,6 +124,7 @@ export class RaftPartitions {
       ({ group }) => this.#byNumber.get(group)?.loop.confState.learners ?? [],
     );
     this.#observer = parts.out.wantsEvents ? new EntryObserver(parts.out) : null;
+    this.#quiescence = new Quiescence(parts);
     this.#self = memberId(config.id, generation);
     this.#unassigned = new Set([...store.groups].filter((group) => group > 0));
     this.#isReachable = (to) => {
@@ -152,7 +158,9 @@ export class RaftPartitions {
   /** Returns a group for an input that bypasses this class, and queues it to run afterward. */
   wake(key: PartitionKey): PartitionGroup | undefined {
     const group = this.#groups.get(key);
-    if (group !== undefined) this.#touched(group);
+    if (group === undefined) return undefined;
+    this.#quiescence.resume(group);
+    this.#touched(group);
     return group;
   }
 
@@ -163,6 +171,7 @@ export class RaftPartitions {
     const key = partitionKey(metadata.topic, metadata.partition);
     const known = this.#groups.get(key);
     if (known?.group === metadata.group) {
+      this.#quiescence.resume(known);
       known.metadata = metadata;
       known.leadership.areMembersCurrent = false;
       if (isReassigning(metadata)) known.leadership.reportedAtUs = Number.NEGATIVE_INFINITY;
@@ -274,6 +283,7 @@ export class RaftPartitions {
         canVote: () =>
           this.#parts.isRegistered() || !mayVoteAlone(this.#groups.get(key)?.metadata ?? metadata),
         isReachable: this.#isReachable,
+        isAlive: (member) => isAlive(this.#parts.metadata(), nodeOfMember(member)),
         send: (message) => {
           if (this.copies.admitsEntries(log, message))
             this.#send(group, withCommit(message, loop), log.logEndOffset);
@@ -297,19 +307,22 @@ export class RaftPartitions {
     for (const replica of this.#delayed.values()) this.changed(...replica);
     const { config, clock, wal } = this.#parts;
     for (const group of this.#groups.values()) {
+      if (!this.#quiescence.isDue(group)) continue;
       const { loop, raft } = group;
       group.snapshots.tick();
       group.memberSnapshots.tick(replicationTimeoutUs(config) / config.tickUs);
       group.releaseSegments();
       group.reads?.run();
       if (wal.isOnReserve && !group.isRestoring) group.state.copy?.backOff(clock.nowUs);
-      if (config.controls?.manualGroups?.has(group.group) !== true) {
+      this.#quiescence.update(group);
+      if (group.stoppedTimers === null && !loop.isManual) {
         loop.tick();
         if (group.campaignTicks > 0) this.#campaignAgain(group);
       }
       if (group.isReadable) this.#lead(group);
       if (raft.hasReady()) this.#touched(group);
     }
+    this.#quiescence.completeTick(this.#groups);
     for (const group of this.#unreported) this.#report(group);
     this.#takeOverdueSnapshots();
     this.copies.tick();
@@ -323,6 +336,7 @@ export class RaftPartitions {
       this.#unreported.add(group);
     if (leadership.areMembersCurrent) return;
     const command = leadership.changeMembers(metadata(), group.metadata, clock.nowUs, config);
+    if (!leadership.areMembersCurrent) this.#quiescence.resume(group);
     if (command !== null) this.#propose(group, command);
     this.#unreported.add(group);
   }
@@ -346,9 +360,30 @@ export class RaftPartitions {
     const message = group.memberSnapshots.received(peerMessage.message, isApplying);
     if (message === null) return;
     const isSame = sender === from && message.to === id;
+    this.#quiescence.willStep(group, message);
     group.loop.step(isSame ? message : { ...message, from: sender, to: id });
     group.reads?.messageHandled(message);
     this.#touched(group);
+  }
+
+  /** Handles the heartbeats of another broker's quiescent groups. */
+  receiveHeartbeats(origin: PeerOrigin, { groups }: GroupHeartbeatRequest): void {
+    const rejectedGroups: number[] = [];
+    for (const listed of groups) {
+      const group = this.#byNumber.get(listed.group);
+      if (group === undefined || !this.#quiescence.follow(group, origin.from, listed))
+        rejectedGroups.push(listed.group);
+      if (group?.raft.hasReady() === true) this.#touched(group);
+    }
+    this.#parts.out.respond(origin, { api: "groupHeartbeat", rejectedGroups });
+  }
+
+  heartbeatsResponded(from: NodeId, { rejectedGroups }: GroupHeartbeatResponse): void {
+    for (const number of rejectedGroups) {
+      const group = this.#byNumber.get(number);
+      if (group !== undefined) this.wake(group.key);
+    }
+    this.#quiescence.responded(from);
   }
 
   /**
@@ -410,6 +445,7 @@ export class RaftPartitions {
   transferLeadership(isSelected: (of: PartitionMetadata) => boolean = () => true): void {
     for (const group of this.#groups.values()) {
       if (group.raft.role !== "leader" || !isSelected(group.metadata)) continue;
+      this.#quiescence.resume(group);
       group.loop.transferLeadership();
       this.#touched(group);
     }
@@ -467,6 +503,7 @@ export class RaftPartitions {
     const group = this.#groups.get(key);
     if (group === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     if (this.#isBlockedByFullDisks(group)) return ErrorCode.KAFKA_STORAGE_ERROR;
+    this.#quiescence.resume(group);
     const proposal = group.propose(records);
     if (typeof proposal !== "number") this.#observer?.proposed(group);
     this.#touched(group);
@@ -487,6 +524,7 @@ export class RaftPartitions {
   expireProducers(key: PartitionKey, end: Offset): void {
     const group = this.#groups.get(key);
     if (group?.isReadable !== true || this.#parts.wal.isOnReserve) return;
+    this.#quiescence.resume(group);
     group.loop.propose(expiryEntry(end));
     this.#touched(group);
   }

@@ -26,7 +26,8 @@ const nameOf = (message: PeerMessage): string => {
 function sentMessages(): Map<string, PeerMessage> {
   const sent = new Map<string, PeerMessage>();
   const sizeOf = (message: PeerMessage | undefined): number => JSON.stringify(message ?? "").length;
-  const cluster = new TestCluster(3, { snapshotTrailingEntries: 0, racks: ["a", "b", "c"] });
+  const config = { snapshotTrailingEntries: 0, racks: ["a", "b", "c"], quiesceGroups: true };
+  const cluster = new TestCluster(3, config);
   cluster.fateOf = (_from, _to, message) => {
     const name = nameOf(message);
     if (sizeOf(message) > sizeOf(sent.get(name))) sent.set(name, message);
@@ -60,6 +61,8 @@ test("round-trips every kind of message that brokers send", () => {
       "MsgVote",
       "MsgHeartbeat",
       "request brokerHeartbeat",
+      "request groupHeartbeat",
+      "response groupHeartbeat",
       "request fetch",
       "response fetch",
       "request createTopics",

@@ -15,6 +15,7 @@ import type {
   CopyRecordsRequest,
   JoinRequest,
   JoinResponse,
+  QuiescentGroup,
 } from "../../wire/index.ts";
 import { bool, bytes, int16, int32, int64, list, message } from "../../wire/schema.ts";
 import { nullable, string, struct, uuid } from "../../wire/schema.ts";
@@ -61,6 +62,11 @@ const copyRecords = {
   removalId: int64,
   records: bytes,
 } satisfies Record<keyof Omit<CopyRecordsRequest, "api">, Layout>;
+const quiescentGroup = {
+  group: int32,
+  term: int64,
+  commit: int64,
+} satisfies Record<keyof QuiescentGroup, Layout>;
 
 const markerOrder = {
   brokerEpoch: int64,
@@ -100,6 +106,10 @@ export const PEER_APIS: Readonly<Record<string, PeerApi>> = {
     ]),
   ),
   copyRecords: { request: copyRecords, response: { group: int32, nextOffset: int64 } },
+  groupHeartbeat: {
+    request: { groups: list(struct(quiescentGroup)) },
+    response: { rejectedGroups: list(int32) },
+  },
 };
 
 const starts = {

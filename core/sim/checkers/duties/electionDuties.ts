@@ -65,6 +65,10 @@ export class ElectionDuties {
     }
   }
 
+  heardFromLeader(): void {
+    this.#ticksMin = this.#ticksMax = 0;
+  }
+
   idle({ term }: RaftStatus): void {
     if (this.#eligible.size > 0) this.#eligible.clear();
     if (this.#ticksMin < this.#host.maxElectionTicks) return;

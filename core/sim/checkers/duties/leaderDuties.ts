@@ -1,10 +1,11 @@
 import { index, NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
+import { nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import type { Message, RaftStatus, RawNode } from "../../../raft/index.ts";
 import { isQuorum, memberName } from "../raft/quorum.ts";
 import { COMMIT_QUORUM, RAFT_ON_TIME } from "../rules.ts";
 import { isFromLeader, isMember, isVoter } from "./raftHost.ts";
-import type { Fail, Owe, RaftHost, Turn } from "./raftHost.ts";
+import type { Fail, Owe, RaftHost, SharedStage, Turn } from "./raftHost.ts";
 
 const REPEATS_MAX = 8;
 
@@ -18,6 +19,8 @@ class Link {
   previous = 0;
   sentAtTick: number;
   heardAtTick = -Infinity;
+  /** When the follower's broker last accepted a shared heartbeat. */
+  sharedAtTick = -Infinity;
   /** The heartbeats that no read asked for. */
   heartbeats = 0;
   /** The appends that carried nothing new, less those that the follower's responses called for. */
@@ -109,6 +112,18 @@ export class LeaderDuties {
     }
   }
 
+  sharedHeartbeat(stage: Exclude<SharedStage, "received">, node: NodeId): void {
+    for (const [member, link] of this.#links) {
+      if (nodeOfMember(member) !== node) continue;
+      if (stage === "accepted") link.sharedAtTick = this.#ticks;
+      else {
+        link.sentAtTick = this.#ticks;
+        // A leader that resumes sends one heartbeat ahead of its timer.
+        link.heartbeats--;
+      }
+    }
+  }
+
   idle(status: RaftStatus): void {
     const { id, term, commit, lastIndex, confState } = status;
     for (const [to, link] of this.#links) {
@@ -196,9 +211,12 @@ export class LeaderDuties {
   }
 
   #hasQuorumSince(tick: number, { id, confState }: RaftStatus): boolean {
-    const isActive = (voter: NodeId): boolean =>
-      voter === id || (this.#links.get(voter)?.heardAtTick ?? -Infinity) >= tick;
-    return isQuorum(confState, isActive);
+    const hasQuorum = (kind: "heardAtTick" | "sharedAtTick"): boolean =>
+      isQuorum(
+        confState,
+        (voter) => voter === id || (this.#links.get(voter)?.[kind] ?? -Infinity) >= tick,
+      );
+    return hasQuorum("heardAtTick") || hasQuorum("sharedAtTick");
   }
 
   /** Raft thesis, section 3.10. `mayEnd` is true if the step may have ended a transfer early. */

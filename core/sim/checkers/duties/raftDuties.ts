@@ -6,7 +6,7 @@ import { RAFT_ON_TIME } from "../rules.ts";
 import { ElectionDuties } from "./electionDuties.ts";
 import { LeaderDuties } from "./leaderDuties.ts";
 import { isFromLeader, isMember } from "./raftHost.ts";
-import type { Fail, Inputs, Owe, RaftHost, Turn } from "./raftHost.ts";
+import type { Fail, Inputs, Owe, RaftHost, SharedStage, Turn } from "./raftHost.ts";
 
 /** A message that a node must send before it is idle. */
 interface Owed {
@@ -79,6 +79,12 @@ export class RaftDuties {
       this.#owed = this.#owed.filter((owed) => owed.to !== to || !owed.fits(message));
     this.#election.sending(to, message, this.inputs);
     if (message.term === this.#status.term) this.#leader?.sending(to, message);
+  }
+
+  /** `peer` is the broker at the other end. */
+  sharedHeartbeat(stage: SharedStage, peer: NodeId): void {
+    if (stage === "received") this.#election.heardFromLeader();
+    else this.#leader?.sharedHeartbeat(stage, peer);
   }
 
   /** Called once the messages of a step have left. */

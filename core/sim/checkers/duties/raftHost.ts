@@ -29,6 +29,9 @@ export interface Inputs {
   isCommand: boolean;
 }
 
+/** The progress of a `groupHeartbeat` request that lists a group, which counts as that group's heartbeat. */
+export type SharedStage = "sent" | "received" | "accepted";
+
 /** One step of a Raft node. */
 export interface Turn extends Readonly<Inputs> {
   readonly before: RaftStatus;

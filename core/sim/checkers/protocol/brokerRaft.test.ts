@@ -28,3 +28,17 @@ test("a leader with fewer replicas than min.insync.replicas may install a metada
   expect(lastSnapshot).not.toBeNull();
   expect(led.has("orders-0")).toBe(true);
 });
+
+test("a forced timeout lets a member of a partition's group campaign", () => {
+  const options = { ...DEFAULT_RUN_OPTIONS, checkProgress: true, checkSpecifications: true };
+  const shape = { partitionCount: 1, replicationFactor: 3, minInsyncReplicas: 1 };
+  const actions: Action[] = [
+    { atUs: 0, kind: "timeOut", node: 3 },
+    { atUs: 2_000_000, kind: "createTopic", topic: "orders", ...shape, replicationMode: "raft" },
+    { atUs: 4_000_000, kind: "timeOut", node: 2, raftGroup: "orders-0" },
+  ];
+  const world = replay({ seed: 1, options, actions }, 4_000_001, { keepRecent: false });
+  expect(world.violation).toBeNull();
+  const { raft } = world.processes[1]!.broker!.raftPartitions!.groups.get("orders-0")!;
+  expect(raft.role).toBe("preCandidate");
+});

@@ -8,6 +8,7 @@ import { throttledRate } from "../../../broker/replicas/throttle.ts";
 import { mayVoteAlone } from "../../../metadata/raftGroup.ts";
 import { maxElectionTicksOf } from "../../../raft/config.ts";
 import type { Message, RawNode } from "../../../raft/index.ts";
+import type { QuiescentGroup, Response } from "../../../wire/index.ts";
 import type { Report } from "../checker.ts";
 import { ProposalRetries } from "../duties/proposalRetries.ts";
 import type { Fail, RaftHost } from "../duties/raftHost.ts";
@@ -21,6 +22,8 @@ import { ReadQuorum } from "./readQuorum.ts";
 import type { SyncedLog } from "./syncedLog.ts";
 
 type RaftEnvelope = Extract<PeerMessage, { kind: "raft" }>;
+
+const NONE_LISTED: readonly QuiescentGroup[] = [];
 
 interface BrokerRaftParts {
   readonly broker: Broker;
@@ -69,7 +72,10 @@ export class BrokerRaft {
   stepping(input: BrokerInput): void {
     if (input.kind === "peerMessage") return this.#receiving(input.from, input.message);
     const member = this.#canVote ? this.members.get(0) : undefined;
-    if (input.kind === "timeOut") member?.commanding();
+    if (input.kind === "timeOut") {
+      const own = this.#broker.raftPartitions?.groups.get(input.raftGroup ?? "");
+      (input.raftGroup === undefined ? member : this.members.get(own?.group ?? -1))?.commanding();
+    }
     if (input.kind !== "tick") return;
     member?.ticking();
     for (const { group, campaignTicks, metadata } of this.#broker.raftPartitions?.groups.values() ??
@@ -98,7 +104,10 @@ export class BrokerRaft {
   ): void {
     for (const output of outputs) {
       if (output.kind === "disk") this.#snapshots?.submitted();
-      if (output.kind !== "send" || output.message.kind !== "raft") continue;
+      if (output.kind !== "send") continue;
+      for (const { group } of listedIn(output.message))
+        this.members.get(group)?.sharedHeartbeat("sent", output.to);
+      if (output.message.kind !== "raft") continue;
       const { group, message, toGeneration } = output.message;
       const to = group === 0 ? output.to : memberId(output.to, toGeneration);
       this.members.get(group)?.sending(to, message, memberOf(output.to, group));
@@ -113,12 +122,13 @@ export class BrokerRaft {
 
   /** A message that is withheld from the checkers here must have no effect. */
   #receiving(from: NodeId, envelope: PeerMessage): void {
-    if (envelope.kind === "response") return;
+    if (envelope.kind === "response") return this.#responded(from, envelope.response);
     const { metadata, generation: own } = this.#broker;
     const { generation } = envelope;
     const agreed = metadata.nodes.get(from)?.generation ?? 0;
     if (generation < Math.max(agreed, this.#generations.get(from) ?? 0)) return;
     if (generation > 0) this.#generations.set(from, generation);
+    for (const listed of listedIn(envelope)) this.#listed(from, listed);
     if (envelope.kind !== "raft" || envelope.toGeneration < own) return;
     const { group, message } = envelope;
     if (group > 0) {
@@ -131,6 +141,23 @@ export class BrokerRaft {
     this.members.get(0)?.receiving(from, message);
     this.readQuorum.receiving(from, message);
     this.#reads?.receiving(message);
+  }
+
+  #listed(from: NodeId, { group, term }: QuiescentGroup): void {
+    const { metadata, raftPartitions } = this.#broker;
+    const member = this.members.get(group);
+    const own = raftPartitions?.groups.get(member?.key ?? "");
+    if (own?.raft.term !== term || nodeOfMember(own.raft.lead) !== from) return;
+    if (!isObsolete(metadata, own.metadata, own.raft.lead))
+      member?.sharedHeartbeat("received", from);
+  }
+
+  #responded(from: NodeId, response: Response): void {
+    if (response.api !== "groupHeartbeat") return;
+    for (const { group, stoppedTimers } of this.#broker.raftPartitions?.groups.values() ?? []) {
+      if (stoppedTimers !== null && !response.rejectedGroups.includes(group))
+        this.members.get(group)?.sharedHeartbeat("accepted", from);
+    }
   }
 
   #reachesGroup(sender: NodeId, { group, toGeneration, message }: RaftEnvelope): boolean {
@@ -286,6 +313,11 @@ class BrokerHost implements RaftHost {
     if (group?.loop.confState.learners.includes(member) !== true) return false;
     return throttledRate(metadata, group.metadata, id, nodeOfMember(member)) < Infinity;
   }
+}
+
+function listedIn(message: PeerMessage): readonly QuiescentGroup[] {
+  const request = message.kind === "request" ? message.request : null;
+  return request?.api === "groupHeartbeat" ? request.groups : NONE_LISTED;
 }
 
 function concernsVoters({ type }: Message): boolean {

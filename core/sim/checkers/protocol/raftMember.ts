@@ -6,7 +6,7 @@ import { asV2, decodeConfChange, describeConfState } from "../../../raft/index.t
 import type { ConfState, Entry, Message, RawNode } from "../../../raft/index.ts";
 import type { Report } from "../checker.ts";
 import { RaftDuties } from "../duties/raftDuties.ts";
-import type { Fail, RaftHost } from "../duties/raftHost.ts";
+import type { Fail, RaftHost, SharedStage } from "../duties/raftHost.ts";
 import { isQuorum, memberName } from "../raft/quorum.ts";
 import type { SnapshotProbe, StorageProbe } from "../raft/storageProbe.ts";
 import {
@@ -179,6 +179,10 @@ export class RaftMember {
     this.#claims.sending(member, message);
     if (this.#isLeader && message.term === this.#term) this.#checkReplicated(member, message);
     this.#duties?.sending(member, message);
+  }
+
+  sharedHeartbeat(stage: SharedStage, peer: NodeId): void {
+    this.#duties?.sharedHeartbeat(stage, peer);
   }
 
   /** Called once the messages of a step have left. */

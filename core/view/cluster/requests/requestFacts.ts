@@ -129,7 +129,8 @@ function fetchedBatch(response: Response): Pick<FlightView, "batch"> {
 function kindOf(api: Request["api"]): MessageFacts["kind"] {
   if (api === "produce" || api === "fetch") return api;
   if (api === "copyRecords") return "snapshot";
-  return api === "brokerHeartbeat" || api === "diskStatus" ? "heartbeat" : "client";
+  const isHeartbeat = api === "brokerHeartbeat" || api === "groupHeartbeat" || api === "diskStatus";
+  return isHeartbeat ? "heartbeat" : "client";
 }
 
 /** Returns a request's title and caption. */

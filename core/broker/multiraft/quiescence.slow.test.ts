@@ -1,0 +1,246 @@
+import { describe, expect, test } from "vitest";
+import { nodeId } from "../../base/ids.ts";
+import { isReassigning, partitionKey } from "../../metadata/index.ts";
+import { ErrorCode } from "../../wire/index.ts";
+import type { PeerMessage } from "../io.ts";
+import { produceResult, TestCluster } from "../testing/testCluster.ts";
+import { TICK_US } from "../testing/testEnvironment.ts";
+
+const ELECTION_US = 10 * TICK_US;
+const PARTITIONS = [...Array(30).keys()];
+
+/** Node 1 leads the first partition, and its share of the others. */
+function quiescentCluster(options = {}, replicaCount = 3) {
+  const cluster = new TestCluster(replicaCount, { quiesceGroups: true, ...options });
+  cluster.boot();
+  cluster.createTopic("orders", PARTITIONS.length, replicaCount, 1, { "replication.mode": "raft" });
+  cluster.run(4 * ELECTION_US);
+  expect(groupOf(cluster, 1).raft.role).toBe("leader");
+  return cluster;
+}
+
+const groupOf = (cluster: TestCluster, node: number, partition = 0) =>
+  cluster.broker(node).raftPartitions!.groups.get(partitionKey("orders", partition))!;
+
+const ledBy = (cluster: TestCluster, node: number) =>
+  PARTITIONS.filter((partition) => groupOf(cluster, node, partition).raft.role === "leader");
+
+const termsOn = (cluster: TestCluster, node: number) =>
+  PARTITIONS.map((partition) => groupOf(cluster, node, partition).raft.term);
+
+/** The Raft type of a partition's message, or "groupHeartbeat". */
+function typeOf(message: PeerMessage): string | null {
+  if (message.kind === "raft") return message.group === 0 ? null : message.message.type;
+  const { api } = message.kind === "request" ? message.request : message.response;
+  return api === "groupHeartbeat" ? api : null;
+}
+
+function typesSentIn(cluster: TestCluster, us: number): string[] {
+  const types = new Set<string | null>();
+  cluster.onOutput = (_, output) => {
+    if (output.kind === "send") types.add(typeOf(output.message));
+  };
+  cluster.run(us);
+  return [...types].filter((type) => type !== null).sort();
+}
+
+function expectQuiescence(cluster: TestCluster): void {
+  cluster.run(8 * ELECTION_US);
+  expect(typesSentIn(cluster, 3 * ELECTION_US)).toEqual(["groupHeartbeat"]);
+}
+
+/** Returns the latency. */
+function write(cluster: TestCluster): number {
+  const sentUs = cluster.nowUs;
+  const request = cluster.produce(1, "orders", 0, "a", -1);
+  cluster.runUntil(() => request.response !== null);
+  expect(produceResult(request).errorCode).toBe(ErrorCode.NONE);
+  return request.atUs - sentUs;
+}
+
+test("idle groups keep their leaders with shared heartbeats alone", () => {
+  const cluster = quiescentCluster();
+  const terms = termsOn(cluster, 1);
+  expect(typesSentIn(cluster, 30 * ELECTION_US)).toEqual(["groupHeartbeat"]);
+  expect(termsOn(cluster, 1)).toEqual(terms);
+});
+
+test("no group quiesces while a broker may run the previous release", () => {
+  const cluster = quiescentCluster({ versionOf: () => ({ metadataVersion: 1 }) });
+  expect(typesSentIn(cluster, 3 * ELECTION_US)).toEqual(["MsgHeartbeat", "MsgHeartbeatResp"]);
+});
+
+test("the first write after a pause takes no longer than the second", () => {
+  const cluster = quiescentCluster();
+  const firstUs = write(cluster);
+  cluster.run(TICK_US);
+  expect(firstUs).toBe(write(cluster));
+  expectQuiescence(cluster);
+});
+
+test("a group with one replica quiesces, and accepts writes", () => {
+  const cluster = quiescentCluster({}, 1);
+  expect(groupOf(cluster, 1).stoppedTimers).not.toBeNull();
+  write(cluster);
+});
+
+test("a round trip of half an election timeout causes no election", () => {
+  const cluster = quiescentCluster();
+  const terms = termsOn(cluster, 1);
+  cluster.latencyUs = ELECTION_US / 4;
+  write(cluster);
+  expect(typesSentIn(cluster, 10 * ELECTION_US)).not.toContain("MsgPreVote");
+  expect(termsOn(cluster, 1)).toEqual(terms);
+  expectQuiescence(cluster);
+});
+
+describe.each([0, 1, 4, 7])("%d ticks into an election timeout", (phase) => {
+  test("the followers of a dead leader time out as if their timers had run", () => {
+    const cluster = quiescentCluster();
+    const led = ledBy(cluster, 1);
+    cluster.run(phase * TICK_US);
+    cluster.kill(1);
+    // The last heartbeat is up to two ticks old.
+    expect(typesSentIn(cluster, ELECTION_US - 3 * TICK_US)).toEqual(["groupHeartbeat"]);
+    cluster.run(ELECTION_US + 3 * TICK_US);
+    for (const partition of led)
+      for (const node of [2, 3]) expect(groupOf(cluster, node, partition).raft.lead).not.toBe(1);
+    expectQuiescence(cluster);
+    expect(ledBy(cluster, 2).length + ledBy(cluster, 3).length).toBe(PARTITIONS.length);
+  });
+
+  test("an isolated leader steps down within two election timeouts, even if it gets writes", () => {
+    const cluster = quiescentCluster();
+    const led = ledBy(cluster, 1);
+    cluster.run(phase * TICK_US);
+    cluster.cut(1);
+    cluster.run(ELECTION_US - 4 * TICK_US);
+    for (const partition of led.slice(5)) cluster.produce(1, "orders", partition, "a", -1);
+    expect(ledBy(cluster, 1)).toEqual(led);
+    cluster.run(ELECTION_US + 4 * TICK_US);
+    expect(ledBy(cluster, 1)).toEqual([]);
+  });
+});
+
+test("followers time out if their leader's broker still lists other groups, but not theirs", () => {
+  const cluster = quiescentCluster();
+  const { group } = groupOf(cluster, 1);
+  cluster.fateOf = (from, _, message) =>
+    from === 1 && message.kind === "raft" && message.group === group ? "lost" : "arrives";
+  cluster.produce(1, "orders", 0, "a", -1);
+  cluster.run(3 * ELECTION_US);
+  expect([2, 3]).toContain(groupOf(cluster, 2).raft.lead);
+});
+
+test("the death of a follower resumes no group that keeps its quorum", () => {
+  const cluster = quiescentCluster();
+  cluster.kill(3);
+  for (let tick = 0; tick < 50; tick++) {
+    cluster.run(TICK_US);
+    for (const node of [1, 2]) expect(groupOf(cluster, node).stoppedTimers).not.toBeNull();
+  }
+});
+
+test("a group quiesces without a follower that is down, which catches up when it returns", () => {
+  const cluster = quiescentCluster();
+  cluster.kill(3);
+  write(cluster);
+  expectQuiescence(cluster);
+  expect(groupOf(cluster, 1).metadata.lagging).toEqual([3]);
+  cluster.restart(3);
+  expectQuiescence(cluster);
+  expect(groupOf(cluster, 3).state.log.logEndOffset).toBe(1);
+  expect(groupOf(cluster, 1).metadata.lagging ?? []).toEqual([]);
+});
+
+test("a follower that restarts finds its leader without an election", () => {
+  const cluster = quiescentCluster();
+  const { term } = groupOf(cluster, 1).raft;
+  cluster.restart(3);
+  cluster.run(ELECTION_US / 2);
+  expect(groupOf(cluster, 3).raft).toMatchObject({ lead: 1, term });
+  expectQuiescence(cluster);
+});
+
+test("a leader learns that a follower is up to date although its responses were lost", () => {
+  const cluster = quiescentCluster();
+  cluster.fateOf = (from, to) => (from === 3 && to === 1 ? "lost" : "arrives");
+  write(cluster);
+  cluster.run(4 * ELECTION_US);
+  const { raft, stoppedTimers } = groupOf(cluster, 1);
+  expect(stoppedTimers).not.toBeNull();
+  cluster.fateOf = () => "arrives";
+  cluster.run(ELECTION_US);
+  expect(raft.status().progress.map(({ match }) => match)).toEqual(Array(3).fill(raft.commit));
+});
+
+test("a follower that is heard but behind keeps its leader from quiescing", () => {
+  const cluster = quiescentCluster();
+  cluster.fateOf = (_, to, message) =>
+    to === 3 && typeOf(message) === "MsgApp" ? "lost" : "arrives";
+  write(cluster);
+  cluster.onOutput = () => expect(groupOf(cluster, 1).stoppedTimers).toBeNull();
+  cluster.run(5 * ELECTION_US);
+  expect(groupOf(cluster, 3).state.log.logEndOffset).toBe(0);
+});
+
+test("a broker hands over its quiescent groups without waiting for a timeout", () => {
+  const cluster = quiescentCluster();
+  cluster.step(1, { kind: "handOver" });
+  cluster.run(2 * TICK_US);
+  expect(ledBy(cluster, 1)).toEqual([]);
+  expect(ledBy(cluster, 2).length + ledBy(cluster, 3).length).toBe(PARTITIONS.length);
+});
+
+test("a quiescent leader does not hand over to a follower that has died meanwhile", () => {
+  const cluster = quiescentCluster({}, 5);
+  // Each group's timers stop in another phase.
+  for (const partition of ledBy(cluster, 1)) {
+    cluster.produce(1, "orders", partition, "a", -1);
+    cluster.run(2 * TICK_US);
+  }
+  cluster.run(2 * ELECTION_US);
+  cluster.kill(2);
+  cluster.run(8 * ELECTION_US);
+  cluster.step(1, { kind: "handOver" });
+  cluster.run(2 * TICK_US);
+  expect(ledBy(cluster, 1)).toEqual([]);
+});
+
+test("a leader that resumes sends its own heartbeats immediately", () => {
+  const cluster = quiescentCluster();
+  const sent: [number, string | null][] = [];
+  cluster.onOutput = (_, output) => {
+    if (output.kind === "send") sent.push([output.to, typeOf(output.message)]);
+  };
+  cluster.runUntil(() => sent.some(([to, type]) => to === 1 && type === "groupHeartbeat"));
+  cluster.run(2 * cluster.latencyUs);
+  sent.length = 0;
+  cluster.step(1, { kind: "readRecord", raftGroup: "orders-0", mode: "local" });
+  expect(sent).toEqual([2, 3].map((node) => [node, "MsgHeartbeat"]));
+});
+
+test("a move resumes its group as soon as the metadata has it", () => {
+  const cluster = quiescentCluster();
+  const replicas = [nodeId(1), nodeId(2)];
+  const command = { kind: "reassign", topic: "orders", partition: 0, replicas } as const;
+  cluster.administer(cluster.controller.id, command);
+  cluster.runUntil(() => isReassigning(groupOf(cluster, 1).metadata));
+  expect(groupOf(cluster, 1).stoppedTimers).toBeNull();
+  expectQuiescence(cluster);
+  expect(groupOf(cluster, 1).loop.confState.voters).toEqual(replicas);
+});
+
+test("a quiescent group replaces a member whose disk was removed", () => {
+  const cluster = quiescentCluster();
+  write(cluster);
+  cluster.wipe(3, 1);
+  cluster.run(4 * ELECTION_US);
+  const removal = cluster.removeNode(3);
+  cluster.runUntil(() => removal.response !== null);
+  cluster.restart(3);
+  cluster.run(10 * ELECTION_US);
+  expect(groupOf(cluster, 1).loop.confState.voters).toContain(groupOf(cluster, 3).raft.id);
+  expect(groupOf(cluster, 3).state.log.logEndOffset).toBe(1);
+  expectQuiescence(cluster);
+});
