@@ -22,6 +22,7 @@ export type ProfileName =
   | "coordinators"
   | "moves"
   | "slow"
+  | "quiescence"
   | "defaults"
   /** No search has this profile; the name remains so that programs for release 0.4.0 compile. */
   | "components";

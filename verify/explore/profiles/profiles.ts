@@ -10,6 +10,7 @@ import { GROUPS } from "./groups.ts";
 import { LIBRARY } from "./library.ts";
 import { MEMBER } from "./member.ts";
 import { MOVES } from "./moves.ts";
+import { QUIESCENCE } from "./quiescence.ts";
 import { SLOW } from "./slow.ts";
 
 const PROFILES = {
@@ -21,6 +22,7 @@ const PROFILES = {
   coordinators: COORDINATORS,
   moves: MOVES,
   slow: SLOW,
+  quiescence: QUIESCENCE,
   defaults: DEFAULTS,
 };
 
