@@ -324,7 +324,7 @@ export class ReadyLoop {
   tick(): void {
     this.#snapshotSends.tick();
     if (!this.#peers.canVote()) return;
-    this.#readControls();
+    this.readControls();
     this.raft.tick();
     this.#observer?.after({ kind: "tick" });
   }
@@ -350,12 +350,13 @@ export class ReadyLoop {
 
   timeOut(): void {
     if (!this.#peers.canVote()) return;
-    this.#readControls();
+    this.readControls();
     this.raft.campaign();
     this.#observer?.after({ kind: "timeOut" });
   }
 
-  #readControls(): void {
+  /** Applies the simulator's switches, as each tick does. */
+  readControls(): void {
     if (this.#controls !== undefined) this.raft.setPreVote(this.#controls.preVote);
     this.#readCheckQuorum();
   }

@@ -59,14 +59,17 @@ export class Quiescence {
     if (stopped === null) return;
     group.stoppedTimers = null;
     if (loop.isManual) return;
+    loop.readControls();
     for (let tick = this.#lastContact(stopped); tick < this.#now; tick++) loop.tick();
     // A leader's own next heartbeat may be due later than the shared one was.
     loop.raft.ping();
   }
 
-  /** Call before the group handles a peer's message. */
-  willStep(group: PartitionGroup, { type, term }: Message): void {
-    if (type !== "MsgHeartbeatResp" || term !== group.raft.term) this.resume(group);
+  /** Resumes the group for a peer's message, or returns false if that only responds to an earlier heartbeat. */
+  admits(group: PartitionGroup, { type }: Message): boolean {
+    if (type === "MsgHeartbeatResp") return group.stoppedTimers === null;
+    this.resume(group);
+    return true;
   }
 
   responded(node: NodeId): void {

@@ -358,9 +358,8 @@ export class RaftPartitions {
     if (this.#parts.wal.isOnReserve && !this.#fitsReserve(group, peerMessage.message)) return;
     const isApplying = group.state.appliedIndex < group.raft.commit;
     const message = group.memberSnapshots.received(peerMessage.message, isApplying);
-    if (message === null) return;
+    if (message === null || !this.#quiescence.admits(group, message)) return;
     const isSame = sender === from && message.to === id;
-    this.#quiescence.willStep(group, message);
     group.loop.step(isSame ? message : { ...message, from: sender, to: id });
     group.reads?.messageHandled(message);
     this.#touched(group);

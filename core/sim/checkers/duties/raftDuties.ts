@@ -30,7 +30,7 @@ export class RaftDuties {
   #owed: Owed[] = [];
   /** Whether the log had the entry that precedes those of the append in the current step. */
   #hadPrevious = false;
-  /** A host passes a change of this setting on with its next tick. */
+  /** A host passes a change of this setting on by its next tick. */
   #hasPreVote = false;
   /** False from a step that changed something until the node has been checked while idle. */
   #isSettled = true;
@@ -119,7 +119,8 @@ export class RaftDuties {
     const { type, from, term, commit, context } = message;
     if (term < before.term) {
       // A leader ignores this node's vote requests, or never gets any, so only a response lets it rejoin.
-      if (type !== "MsgSnap" && (this.#host.checkQuorum || this.#hasPreVote))
+      const { checkQuorum, preVote } = this.#host;
+      if (type !== "MsgSnap" && (checkQuorum || (preVote && this.#hasPreVote)))
         this.#owe(from, `a response with term ${before.term}`, (sent) => sent.term >= before.term);
     } else if (after.role !== "follower" || after.lead !== from) {
       const text = `did not follow ${memberName(from)} after a message from that leader of term ${term}`;

@@ -165,6 +165,7 @@ export class BrokerRaft {
     const own = raftPartitions?.groups.get(this.members.get(group)?.key ?? "");
     if (own === undefined || toGeneration !== generationOfMember(own.raft.id)) return false;
     if (brokerEpoch === null && mayVoteAlone(own.metadata) && concernsVoters(message)) return false;
+    if (own.stoppedTimers !== null && message.type === "MsgHeartbeatResp") return false;
     return !isObsolete(metadata, own.metadata, sender);
   }
 
