@@ -1,4 +1,5 @@
 import { NO_BYTES } from "../../base/bytes.ts";
+import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId, Offset, PartitionEpoch } from "../../base/ids.ts";
 import { partitionKey, seenEpochs } from "../../metadata/clusterMetadata.ts";
 import { isReassigning } from "../../metadata/index.ts";
@@ -107,7 +108,8 @@ export class GroupLeadership {
       case "transfer":
         // The successor cannot campaign until it has applied the last membership change.
         this.#transferAtUs ??= nowUs + tickUs / 2;
-        if (nowUs < this.#transferAtUs) return null;
+        // A broker that must not lead may have called another successor, and two would split the vote.
+        if (nowUs < this.#transferAtUs || status.leadTransferee !== NO_NODE) return null;
         loop.transferLeadership(step.to[this.#transferCount++ % step.to.length]);
         this.#transferAtUs = nowUs + transferRetryUs({ tickUs, electionTicks });
         return null;
