@@ -41,10 +41,8 @@ const CASES: Readonly<Record<string, Case>> = {
     what: "20,000 partitions, created, failed over and restarted with the default timeouts",
     run: (onCluster) => onCluster("large", createAndFailOver),
   },
-  idle: {
-    what: 'an idle broker with 5,000 partitions in "isr" mode',
-    run: (onCluster) => onCluster("idle", idleWithPartitions),
-  },
+  idle: idleCase("idle", DIMENSIONS.partitions, 5_000),
+  idleRaft: idleCase("idleRaft", DIMENSIONS.raft, 1_000),
   stalled: {
     what: "1,000 consumers that read no response, beside one that does",
     run: (onCluster) => onCluster("stalled", readBesideStalled),
@@ -212,8 +210,15 @@ async function createAndFailOver(session: Session): Promise<void> {
   print("restart", await restartDown(session));
 }
 
-async function idleWithPartitions(session: Session): Promise<void> {
-  await session.measure("creation", () => DIMENSIONS.partitions.create(session, 5_000));
+function idleCase(name: string, dimension: Dimension, size: number): Case {
+  return {
+    what: `an idle broker with ${count(size)} ${dimension.what}`,
+    run: (onCluster) => onCluster(name, (session) => idleWith(session, dimension, size)),
+  };
+}
+
+async function idleWith(session: Session, dimension: Dimension, size: number): Promise<void> {
+  await session.measure("creation", () => dimension.create(session, size));
   await sleep(IDLE_MS);
   const { cpuMs, wallMs } = await session.measure("idling", () => sleep(4 * IDLE_MS));
   const percent = (100 * cpuMs) / wallMs / session.running.length;
