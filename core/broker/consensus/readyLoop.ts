@@ -324,9 +324,17 @@ export class ReadyLoop {
   tick(): void {
     this.#snapshotSends.tick();
     if (!this.#peers.canVote()) return;
-    this.readControls();
+    this.#readControls();
     this.raft.tick();
     this.#observer?.after({ kind: "tick" });
+  }
+
+  /** Restarts timers that have been stopped for this many ticks. */
+  resume(missedTicks: number): void {
+    this.#readControls();
+    for (let tick = 0; tick < missedTicks; tick++) this.tick();
+    // A leader's own next heartbeat may be due later than the shared one was.
+    this.raft.ping();
   }
 
   /** Transfers leadership, by default to the most up-to-date active voter. */
@@ -350,13 +358,12 @@ export class ReadyLoop {
 
   timeOut(): void {
     if (!this.#peers.canVote()) return;
-    this.readControls();
+    this.#readControls();
     this.raft.campaign();
     this.#observer?.after({ kind: "timeOut" });
   }
 
-  /** Applies the simulator's switches, as each tick does. */
-  readControls(): void {
+  #readControls(): void {
     if (this.#controls !== undefined) this.raft.setPreVote(this.#controls.preVote);
     this.#readCheckQuorum();
   }

@@ -58,11 +58,7 @@ export class Quiescence {
     group.activeAtTick = this.#now;
     if (stopped === null) return;
     group.stoppedTimers = null;
-    if (loop.isManual) return;
-    loop.readControls();
-    for (let tick = this.#lastContact(stopped); tick < this.#now; tick++) loop.tick();
-    // A leader's own next heartbeat may be due later than the shared one was.
-    loop.raft.ping();
+    if (!loop.isManual) loop.resume(this.#now - this.#lastContact(stopped));
   }
 
   /** Resumes the group for a peer's message, or returns false if that only responds to an earlier heartbeat. */
