@@ -65,6 +65,23 @@ for (const name of [FIRST_VISIT, ...COURSE.slice(0, 3)]) {
   });
 }
 
+test("the main button's background changes in the same frame as its text color", async ({
+  cluster: { page },
+}) => {
+  await stopTime(page);
+  await open(page, QUICK, SCREENS.desktop);
+  const [before, after] = await page.locator("[data-primary]").evaluate((button) => {
+    const colors = (): string[] => {
+      const { color, backgroundColor } = getComputedStyle(button);
+      return [color, backgroundColor];
+    };
+    const first = colors();
+    button.classList.toggle("primary");
+    return [first, colors()] as const;
+  });
+  expect(after.filter((color, at) => color === before[at])).toEqual([]);
+});
+
 test("the audit reports each kind of fault", async ({ cluster: { page } }) => {
   await stopTime(page);
   await open(page, "save-first-then-answer", SCREENS.desktop);
