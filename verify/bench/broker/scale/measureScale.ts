@@ -37,10 +37,8 @@ const CASES: Readonly<Record<string, Case>> = {
   ...Object.fromEntries(
     Object.entries(DIMENSIONS).map(([name, dimension]) => [name, comparison(name, dimension)]),
   ),
-  large: {
-    what: "20,000 partitions, created, failed over and restarted with the default timeouts",
-    run: (onCluster) => onCluster("large", createAndFailOver),
-  },
+  large: largeCase("large", DIMENSIONS.partitions, 20_000),
+  largeRaft: largeCase("largeRaft", DIMENSIONS.raft, 5_000),
   idle: idleCase("idle", DIMENSIONS.partitions, 5_000),
   idleRaft: idleCase("idleRaft", DIMENSIONS.raft, 1_000),
   stalled: {
@@ -199,15 +197,35 @@ function restartDown(session: Session, resume?: () => Promise<unknown>): Promise
   });
 }
 
-async function createAndFailOver(session: Session): Promise<void> {
+function restartAll(session: Session): Promise<Cost> {
+  return session.measure("restart of all", async () => {
+    await Promise.all(session.running.map((id) => session.brokers.stopBroker(id, "SIGKILL")));
+    await session.brokers.start();
+    await session.untilReplicated();
+  });
+}
+
+function largeCase(name: string, dimension: Dimension, size: number): Case {
+  return {
+    what: `${count(size)} ${dimension.what}, created, failed over and restarted with the default timeouts`,
+    run: (onCluster) => onCluster(name, (session) => createAndFailOver(session, dimension, size)),
+  };
+}
+
+async function createAndFailOver(
+  session: Session,
+  dimension: Dimension,
+  size: number,
+): Promise<void> {
   const print = (step: string, { cpuMs, wallMs }: Cost): void =>
     console.log(
       `  ${step}: ${count(wallMs / 1_000)} s, with ${count(cpuMs / 1_000)} s of CPU time`,
     );
-  const create = (): Promise<unknown> => DIMENSIONS.partitions.create(session, 20_000);
+  const create = (): Promise<unknown> => dimension.create(session, size);
   print("creation", await session.measure("creation", create));
   print("failover", await failOver(session));
   print("restart", await restartDown(session));
+  print("restart of all", await restartAll(session));
 }
 
 function idleCase(name: string, dimension: Dimension, size: number): Case {
