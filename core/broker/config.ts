@@ -123,7 +123,8 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
   readonly partialFetches?: boolean;
   /**
    * A partition's Raft group that has been idle for an election timeout stops its timers, and shares one heartbeat
-   * with the other idle groups. Waits for metadata version 2. Default: every group sends its own heartbeats.
+   * with the other idle groups. Waits for metadata version 2. While more than 1,000 groups are not idle, the groups'
+   * timers slow down in proportion. Default: every group sends its own heartbeats, and none slows down.
    */
   readonly quiesceGroups?: boolean;
   /**

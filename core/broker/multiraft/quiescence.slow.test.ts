@@ -244,3 +244,56 @@ test("a quiescent group replaces a member whose disk was removed", () => {
   expect(groupOf(cluster, 3).state.log.logEndOffset).toBe(1);
   expectQuiescence(cluster);
 });
+
+test("a group that resumes in the tick of its last contact applies the pre-vote switch", () => {
+  const controls = { preVote: true, heldLearners: new Set<never>() };
+  const cluster = quiescentCluster({ controls });
+  const { loop, raft } = groupOf(cluster, 2);
+  controls.preVote = false;
+  loop.resume(0);
+  raft.campaign();
+  expect(raft.role).toBe("candidate");
+});
+
+describe("three times as many running groups as one tick may have", () => {
+  const GROUPS = 3_000;
+
+  function crowdedCluster(options: object) {
+    const cluster = new TestCluster(2, options);
+    cluster.boot();
+    for (const topic of ["orders", "payments"])
+      cluster.createTopic(topic, GROUPS / 2, 2, 1, { "replication.mode": "raft" });
+    runBusy(cluster, 10);
+    return cluster;
+  }
+
+  /** Keeps all groups from quiescing, and returns the number of their heartbeats. */
+  function runBusy(cluster: TestCluster, ticks: number): number {
+    let count = 0;
+    cluster.onOutput = (_, output) => {
+      if (output.kind === "send" && typeOf(output.message) === "MsgHeartbeat") count++;
+    };
+    for (let tick = 0; tick < ticks; tick++) {
+      for (const { raftPartitions } of cluster.alive)
+        for (const key of raftPartitions!.groups.keys()) raftPartitions!.wake(key);
+      cluster.run(TICK_US);
+    }
+    return count;
+  }
+
+  test("send a third of the heartbeats, keep their leaders, and quiesce", () => {
+    const cluster = crowdedCluster({ quiesceGroups: true });
+    const terms = termsOn(cluster, 1);
+    expect(runBusy(cluster, 60)).toBe(10 * GROUPS);
+    write(cluster);
+    expectQuiescence(cluster);
+    expect(termsOn(cluster, 1)).toEqual(terms);
+  });
+
+  test.each([
+    ["without quiesceGroups", {}],
+    ["in metadata version 1", { quiesceGroups: true, versionOf: () => ({ metadataVersion: 1 }) }],
+  ])("send all heartbeats %s", (_, options) => {
+    expect(runBusy(crowdedCluster(options), 6)).toBe(3 * GROUPS);
+  });
+});

@@ -33,6 +33,11 @@ export class Quiescence {
     this.#parts = parts;
   }
 
+  get isEnabled(): boolean {
+    const { config, metadata } = this.#parts;
+    return config.quiesceGroups === true && metadataVersionOf(metadata()) >= 2;
+  }
+
   /** Whether this tick must visit the group, which for a quiescent one is about once per election timeout. */
   isDue({ stoppedTimers }: PartitionGroup): boolean {
     return stoppedTimers === null || this.#now >= stoppedTimers.dueAtTick;
@@ -118,9 +123,7 @@ export class Quiescence {
 
   /** A leader quiesces only in such a tick, so that its followers miss no heartbeat. */
   get #sendsHeartbeats(): boolean {
-    const { config, metadata } = this.#parts;
-    if (config.quiesceGroups !== true || this.#now % config.heartbeatTicks !== 0) return false;
-    return metadataVersionOf(metadata()) >= 2;
+    return this.#now % this.#parts.config.heartbeatTicks === 0 && this.isEnabled;
   }
 
   #sendHeartbeats(groups: Iterable<PartitionGroup>): void {

@@ -56,6 +56,8 @@ export type { RaftProposal } from "./partitionState.ts";
 const SEGMENTS_KEPT = 4;
 /** Snapshots are this much rarer during a copy, so that the member finds the entries that follow its own. */
 const COPY_INTERVAL_FACTOR = 16;
+/** More groups would queue messages for longer than an election timeout, and so never stop holding elections. */
+export const RUNNING_GROUPS_PER_TICK = 1_000;
 
 interface RaftPartitionsParts {
   readonly config: BrokerConfig;
@@ -111,6 +113,7 @@ export class RaftPartitions {
   /** Added replicas that wait until the files of their predecessors on this node are gone. */
   readonly #delayed = new Map<PartitionKey, readonly [PartitionMetadata, ReplicaLog]>();
   #nodes: ClusterMetadata["nodes"] | null = null;
+  #ticksToSkip = 0;
 
   constructor(parts: RaftPartitionsParts) {
     const { config, generation, metadata, store } = parts;
@@ -305,7 +308,20 @@ export class RaftPartitions {
   tick(): void {
     this.#updateFromMetadata();
     for (const replica of this.#delayed.values()) this.changed(...replica);
+    if (this.skipsTick) this.#ticksToSkip--;
+    else this.#tickGroups();
+    this.#takeOverdueSnapshots();
+    this.copies.tick();
+  }
+
+  /** Whether the groups sit out the next tick, because too many of them were running at their last one. */
+  get skipsTick(): boolean {
+    return this.#ticksToSkip > 0;
+  }
+
+  #tickGroups(): void {
     const { config, clock, wal } = this.#parts;
+    let runningCount = 0;
     for (const group of this.#groups.values()) {
       if (!this.#quiescence.isDue(group)) continue;
       const { loop, raft } = group;
@@ -317,15 +333,17 @@ export class RaftPartitions {
       this.#quiescence.update(group);
       if (group.stoppedTimers === null && !loop.isManual) {
         loop.tick();
+        runningCount++;
         if (group.campaignTicks > 0) this.#campaignAgain(group);
       }
       if (group.isReadable) this.#lead(group);
       if (raft.hasReady()) this.#touched(group);
     }
     this.#quiescence.completeTick(this.#groups);
+    // Brokers of the previous release would not stretch their timeouts to match.
+    if (runningCount > RUNNING_GROUPS_PER_TICK && this.#quiescence.isEnabled)
+      this.#ticksToSkip = Math.ceil(runningCount / RUNNING_GROUPS_PER_TICK) - 1;
     for (const group of this.#unreported) this.#report(group);
-    this.#takeOverdueSnapshots();
-    this.copies.tick();
   }
 
   #lead(group: PartitionGroup): void {

@@ -7,6 +7,7 @@ import { Proposer } from "../../broker/consensus/proposer.ts";
 import { Snapshots } from "../../broker/consensus/snapshots.ts";
 import { Controller } from "../../broker/controller/controller.ts";
 import { LedPartition } from "../../broker/replicas/ledPartition.ts";
+import { RaftPartitions } from "../../broker/multiraft/raftPartitions.ts";
 import { Partitions } from "../../broker/replicas/partitions.ts";
 import { ReplicaLog } from "../../broker/replicas/replicaLog.ts";
 import { RecoveredGroup } from "../../broker/storage/recoveredGroup.ts";
@@ -406,6 +407,21 @@ test.each([
   plant();
   const { violation } = new Cluster().world;
   expect(violation).toMatchObject({ rule: "Raft acts on time", text: expect.stringMatching(text) });
+});
+
+test.each([
+  [1_000, "Raft acts on time"],
+  [1_001, undefined],
+])("skipping the ticks of %d groups violates: %s", (groupCount, rule) => {
+  const cluster = new Cluster({ shippedConfig: true });
+  cluster.play(1, { ...CREATE, replicationMode: "raft" } as ActionBody);
+  // Checking this many real groups would take minutes.
+  for (const { broker } of cluster.world.processes)
+    Object.defineProperty(broker!.raftPartitions!.groups, "size", { value: groupCount });
+  cluster.play(0.2);
+  vi.spyOn(RaftPartitions.prototype, "skipsTick", "get").mockReturnValue(true);
+  cluster.play(0.5, { kind: "handOver", node: cluster.follower });
+  expect(cluster.world.violation?.rule).toBe(rule);
 });
 
 test("a heartbeat must not commit entries that the follower has not acknowledged", () => {

@@ -34,6 +34,8 @@ export class RaftDuties {
   #hasPreVote = false;
   /** False from a step that changed something until the node has been checked while idle. */
   #isSettled = true;
+  /** True in a step in which the host withholds a tick, but may still start a leadership transfer. */
+  isTickSkipped = false;
 
   /** `transfers` is shared by the group; see `ElectionDuties`. */
   constructor(raft: RawNode, host: RaftHost, transfers: Set<string>, fail: Fail) {
@@ -58,7 +60,7 @@ export class RaftDuties {
   stepped(): void {
     const { message, isCertain, isTick, isCommand } = this.inputs;
     const before = this.#status;
-    const hasInput = message !== null || isTick || isCommand;
+    const hasInput = message !== null || isTick || isCommand || this.isTickSkipped;
     if (!hasInput && this.#isSettled && !hasChanged(before, this.#raft)) return;
     const after = (this.#status = this.#raft.status());
     const turn = { message, isCertain, isTick, isCommand, before, after };
@@ -91,7 +93,7 @@ export class RaftDuties {
   released(): void {
     const { inputs } = this;
     inputs.message = null;
-    inputs.isTick = inputs.isCommand = false;
+    inputs.isTick = inputs.isCommand = this.isTickSkipped = false;
     if (this.#isSettled) return;
     if (!this.#host.isIdle) return this.#checkReadyTaken();
     this.#isSettled = true;

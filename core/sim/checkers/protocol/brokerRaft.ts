@@ -4,6 +4,7 @@ import { hasCheckQuorum } from "../../../broker/config.ts";
 import type { Broker, BrokerInput, BrokerOutput, PeerMessage } from "../../../broker/index.ts";
 import { generationOfMember, memberId, nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import { isObsolete } from "../../../broker/multiraft/membershipPlan.ts";
+import { RUNNING_GROUPS_PER_TICK } from "../../../broker/multiraft/raftPartitions.ts";
 import { throttledRate } from "../../../broker/replicas/throttle.ts";
 import { mayVoteAlone } from "../../../metadata/raftGroup.ts";
 import { maxElectionTicksOf } from "../../../raft/config.ts";
@@ -47,6 +48,8 @@ export class BrokerRaft {
   /** The newest disk from which each node has sent a message. */
   readonly #generations = new Map<NodeId, number>();
   #appliedIndex = -1;
+  /** True once the broker has had enough groups to skip their ticks. */
+  #wasCrowded = false;
 
   constructor(parts: BrokerRaftParts) {
     const { broker, report, checksDuties } = parts;
@@ -78,8 +81,14 @@ export class BrokerRaft {
     }
     if (input.kind !== "tick") return;
     member?.ticking();
-    for (const { group, campaignTicks, metadata } of this.#broker.raftPartitions?.groups.values() ??
-      []) {
+    const { raftPartitions } = this.#broker;
+    if (raftPartitions === null) return;
+    if (this.#wasCrowded && raftPartitions.skipsTick) {
+      for (const { group } of raftPartitions.groups.values())
+        this.members.get(group)?.skippingTick();
+      return;
+    }
+    for (const { group, campaignTicks, metadata } of raftPartitions.groups.values()) {
       // A sole voter must not campaign before the cluster has accepted its disk.
       if (this.#broker.brokerEpoch === null && mayVoteAlone(metadata)) continue;
       this.members.get(group)?.ticking();
@@ -91,6 +100,7 @@ export class BrokerRaft {
   stepped(input: BrokerInput, nowUs: number): void {
     this.#checkGroups();
     if (this.#broker.stopped !== null) return;
+    this.#wasCrowded ||= (this.#broker.raftPartitions?.groups.size ?? 0) > RUNNING_GROUPS_PER_TICK;
     this.#reads?.stepped(input, nowUs);
     this.#readys?.stepped(input, nowUs);
     this.#snapshots?.stepped(input, nowUs);

@@ -119,6 +119,10 @@ export class RaftMember {
     if (this.#duties) this.#duties.inputs.isTick = true;
   }
 
+  skippingTick(): void {
+    if (this.#duties) this.#duties.isTickSkipped = true;
+  }
+
   /** Called before the host makes the node campaign, or gives it another command. */
   commanding(): void {
     if (this.#duties) this.#duties.inputs.isCommand = true;
