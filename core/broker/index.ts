@@ -29,6 +29,7 @@ export {
   PEER_FORMAT,
 } from "./network/peerCodec.ts";
 export type { PeerMessageDecoded } from "./network/peerCodec.ts";
+export { isPausedByMove } from "./pausedMove.ts";
 export { joinFlushed } from "./segments/joinedBatches.ts";
 export type { LastRecord, MetadataRead, ReadFailure, ReadMode } from "./consensus/metadataRead.ts";
 export type {

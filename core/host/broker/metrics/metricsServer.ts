@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { Server, ServerResponse } from "node:http";
+import type { Readiness } from "../monitoring/readiness.ts";
 import { hostAndPort } from "../net/address.ts";
 import { CONTENT_TYPE } from "./exposition.ts";
 
@@ -14,16 +15,20 @@ export interface MetricsSource {
   healthWarnings(): readonly string[];
 }
 
-/** Serves /metrics for Prometheus and /healthz for Kubernetes probes. */
-export async function serveMetrics(address: string, source: MetricsSource): Promise<Server> {
+/** Serves /metrics for Prometheus, and /healthz and /readyz for Kubernetes probes. */
+export async function serveMetrics(
+  address: string,
+  source: MetricsSource,
+  readiness: Pick<Readiness, "problem">,
+): Promise<Server> {
   const server = createServer(({ method, url = "" }, response) => {
     if (method !== "GET" && method !== "HEAD")
       return respond(response, 405, "Only GET is allowed.");
     const [pathname] = url.split("?");
     if (pathname === "/metrics") return respond(response, 200, source.metrics(), CONTENT_TYPE);
-    if (pathname !== "/healthz")
-      return respond(response, 404, "Not found. Use /metrics or /healthz.");
-    const problem = source.healthProblem();
+    if (pathname !== "/healthz" && pathname !== "/readyz")
+      return respond(response, 404, "Not found. Use /metrics, /healthz or /readyz.");
+    const problem = source.healthProblem() ?? (pathname === "/readyz" ? readiness.problem() : null);
     if (problem !== null) return respond(response, 503, problem);
     return respond(response, 200, ["ok", ...source.healthWarnings()].join("\n"));
   });

@@ -9,11 +9,13 @@ import type { PeerReleases } from "../net/peerReleases.ts";
 import type { Security } from "../security/security.ts";
 import { BrokerChanges } from "./brokerChanges.ts";
 import { BrokerHealth } from "./health.ts";
+import { Readiness } from "./readiness.ts";
 import { SyncTimer } from "./syncTimer.ts";
 
 /** Derives a broker's log, health and metrics from its steps. */
 export class Monitor implements BrokerObserver {
   readonly health: BrokerHealth;
+  readonly readiness: Readiness = new Readiness();
   readonly metrics: BrokerMetrics | null;
   readonly #log: EventLog;
   readonly #debugLog: DebugLog | null;
@@ -66,6 +68,7 @@ export class Monitor implements BrokerObserver {
     this.#changes.stepped(broker);
     this.#syncs.stepped(input, outputs, atUs);
     this.health.stepped(broker, input, atUs);
+    this.readiness.stepped(broker, input);
     this.metrics?.stepped(broker, input, outputs, atUs);
     // A lost disk may be replaced before the next tick.
     if (input?.kind === "tick" || broker.outOfService !== null) this.#logHealth();

@@ -165,7 +165,7 @@ export const HOST_SETTINGS = {
     name: "metrics.listener",
     flags: ["metrics-port"],
     value: "[HOST:]PORT",
-    meaning: "serve /metrics and /healthz, on localhost unless HOST is given",
+    meaning: "serve /metrics, /healthz and /readyz, on localhost unless HOST is given",
     read: (text: string) => (/^\d+$/.test(text) ? `127.0.0.1:${port(text)}` : listenAddress(text)),
   },
   keystore: {

@@ -66,6 +66,7 @@ test("a broker process applies its configuration file", async () => {
 
   const ask = (path: string) => fetch(`http://127.0.0.1:${PORT + 1}${path}`);
   expect(await (await ask("/healthz")).text()).toBe("ok");
+  expect(await (await ask("/readyz")).text()).toBe("ok");
   expect((await ask("/")).status).toBe(404);
   const measured = parseExposition(await (await ask("/metrics")).text());
   expect(measured.get("chronik_partitions_led")).toBe(5);
@@ -141,6 +142,7 @@ test("without a quorum, /healthz returns 503 and admin commands exit with code 1
   expect(cluster("health").status).toBe(0);
   brokers[1]?.kill("SIGKILL");
   await expect.poll(status).toBe(503);
+  expect((await fetch(`http://127.0.0.1:${PORT + 7}/readyz`)).status).toBe(503);
   expect(cluster("health")).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(/^health: critical/),

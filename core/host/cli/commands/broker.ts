@@ -55,8 +55,9 @@ export const broker: Command = {
     for (const warning of warnings) log.write("warn", "settingWithoutEffect", warning);
     const startedAtMs = performance.now();
     const monitor = new Monitor(log, host.metrics !== undefined);
-    const { metrics } = monitor;
-    const server = metrics && (await withCommandErrors(serveMetrics(host.metrics ?? "", metrics)));
+    const { metrics, readiness } = monitor;
+    const server =
+      metrics && (await withCommandErrors(serveMetrics(host.metrics ?? "", metrics, readiness)));
     try {
       const security = securityOf(host);
       const discovered =

@@ -1,0 +1,13 @@
+import type { NodeId } from "../base/ids.ts";
+import { isReassigning } from "../metadata/index.ts";
+import type { ClusterMetadata, PartitionMetadata } from "../metadata/index.ts";
+import { throttledRate } from "./replicas/throttle.ts";
+
+/** Whether a move's throttle is 0 for this replica, which also keeps an original replica from rejoining the ISR. */
+export function isPausedByMove(
+  state: ClusterMetadata,
+  of: PartitionMetadata,
+  replica: NodeId,
+): boolean {
+  return isReassigning(of) && throttledRate(state, of, of.leader, replica) === 0;
+}
