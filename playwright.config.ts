@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "@playwright/test";
 import type { ClusterOptions } from "./e2e/cluster.ts";
 import { ensureChromium } from "./scripts/install.mjs";
-import { shareBuilds } from "./scripts/build/testBundle.ts";
+import { shareBuilds } from "./scripts/build/buildOnce.mjs";
 
 const executablePath = ensureChromium();
 // Worker processes load this file too, and need not search again.

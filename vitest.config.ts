@@ -5,7 +5,7 @@ import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
 import { IS_FULL_SCALE, TIER } from "./core/base/testScale.contract.ts";
 import viteConfig from "./vite.config.ts";
-import { shareBuilds } from "./scripts/build/testBundle.ts";
+import { shareBuilds } from "./scripts/build/buildOnce.mjs";
 
 /** Node.js loads the code that simulations run, so a test cannot spy on the exports of these modules. */
 const SIMULATED = new RegExp(

@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { checkNode, ensurePackages, root, say } from "./install.mjs";
 import { writeSearchIndex } from "./manual/searchIndex.mjs";
 import { readOptions } from "./options.mjs";
-import { buildReference } from "./reference/reference.mjs";
+import { buildReference, builtReference } from "./reference/reference.mjs";
 
 const USAGE = `Usage: npm run reference [-- --check]
 Builds the API reference of @chronik/core into dist/api.
@@ -15,9 +15,10 @@ Builds the API reference of @chronik/core into dist/api.
 const { values } = readOptions(USAGE, { options: { check: { type: "boolean" } } });
 checkNode();
 ensurePackages();
-const out = values.check ? undefined : join(root, "dist", "api");
-await buildReference({ out });
-if (out !== undefined) {
+if (values.check) await builtReference();
+else {
+  const out = join(root, "dist", "api");
+  await buildReference({ out });
   // `npm start` builds the manual first, when there are no methods to index yet.
   if (existsSync(join(root, "dist", "manual"))) await writeSearchIndex(join(root, "dist"));
   say(`The API reference is at ${pathToFileURL(join(out, "index.html"))}`);

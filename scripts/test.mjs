@@ -7,6 +7,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { shareBuilds } from "./build/buildOnce.mjs";
 import {
   checkNode,
   ensureChromium,
@@ -50,6 +51,7 @@ const isWholeTier = positionals.length === 0;
 
 checkNode();
 ensurePackages();
+shareBuilds();
 const selected = isWholeTier ? TIERS[scale] : matching(positionals);
 const reports = mkdtempSync(join(tmpdir(), "chronik-test-"));
 const unitReport = join(reports, "unit.json");
@@ -60,8 +62,7 @@ const failedSteps = [];
 
 // The build comes first, because the commands that some unit tests start serve the page.
 if (selected.browser !== null || !existsSync(join(root, "dist", "index.html"))) {
-  // With an inherited NODE_ENV, such as "test", Vite would bundle React's development build.
-  step("build", tool("vite"), ["build", "--logLevel", "warn"], { NODE_ENV: "production" });
+  step("build", "node", ["scripts/build/buildPage.mjs", "dist"]);
   step("size check", "node", ["scripts/build/size.mjs"]);
 }
 if (selected.browser !== null && selected !== TIERS.quick)

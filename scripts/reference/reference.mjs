@@ -4,6 +4,7 @@
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { buildOnce } from "../build/buildOnce.mjs";
 import { compileDeclarations } from "../build/compile.mjs";
 import { ensurePackages, root, startTool } from "../install.mjs";
 
@@ -19,6 +20,16 @@ export async function buildReference({ out, dist = temporaryDeclarations() }) {
   ensurePackages(FOLDER);
   const { runTypeDoc } = await startTool("TypeDoc", FOLDER, () => import("./typedoc.mjs"));
   if (!(await runTypeDoc(dist, out))) process.exit(1);
+}
+
+/**
+ * A temporary folder with the pages, which the checks and the packing of one test run share.
+ *
+ * @param {string} [dist]
+ * @returns {Promise<string>}
+ */
+export function builtReference(dist) {
+  return buildOnce("API reference", (out) => buildReference({ out, dist }));
 }
 
 /**

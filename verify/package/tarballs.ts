@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { IS_FULL_SCALE } from "../../core/base/testScale.contract.ts";
 import { RELEASE } from "../../core/sim/run/release.ts";
-import { buildOnce } from "../../scripts/build/testBundle.ts";
+import { buildOnce } from "../../scripts/build/buildOnce.mjs";
 import { root } from "../../scripts/install.mjs";
 import { cloneCheckout, UserFolder } from "./userFolder.ts";
 
