@@ -142,63 +142,98 @@ test("responds in order to requests that arrived during recovery", async () => {
 test.each(["TCP", "TLS"])(
   "serves a consumer over %s while others pipeline fetches and read nothing",
   async (protocol) => {
-    const folder = mkdtempSync(join(tmpdir(), "chronik-unread-"));
-    const port = PORT + (protocol === "TLS" ? 3 : 2);
-    const address = `127.0.0.1:${port}`;
-    const certificates = protocol === "TLS" ? new TestCertificates(folder) : null;
-    const tls = certificates && { ca: readFileSync(certificates.ca) };
-    const responseBytesMax = 8 * MEGABYTE;
-    const logged: string[] = [];
-    let freeBytesMin = responseBytesMax;
-    const broker = await runBroker({
-      id: 1,
-      addresses: [address],
-      folder: join(folder, "data"),
-      log: (text) => logged.push(text),
-      security:
-        certificates === null
-          ? {}
-          : { tls: { keystore: certificates.issue("broker", "IP:127.0.0.1") } },
-      limits: { ...CONNECTION_LIMITS, responseBytesMax },
-      observer: {
-        stepped: ({ config }) => {
-          freeBytesMin = Math.min(freeBytesMin, config.responseMemory!.freeBytes());
-        },
-      },
-    });
-    const sockets: Socket[] = [];
-    onTestFinished(async () => {
-      for (const socket of sockets) socket.destroy();
-      await broker.stop();
-      rmSync(folder, { recursive: true });
-    });
-    await broker.ready;
-    const producer = new Kafka({
-      brokers: [address],
-      ssl: tls ?? false,
-      logLevel: logLevel.NOTHING,
-    }).producer();
-    await producer.connect();
-    await producer.send({ topic: "orders", messages: [{ value: Buffer.alloc(MEGABYTE - 1_000) }] });
-    await producer.disconnect();
-
-    const request = fetchRequest({ maxBytes: MEGABYTE });
-    const frame = encodeRequest(request, { apiVersion: 11, correlationId: 1, clientId: "test" });
-    const sendFetches = (): Socket => {
-      const socket = tls === null ? connect(port, "127.0.0.1") : connectTls(port, "127.0.0.1", tls);
-      sockets.push(socket.on("error", () => {}));
-      socket.write(Buffer.concat(Array.from({ length: 50 }, () => frame)));
-      return socket;
-    };
-    for (let count = 0; count < 30; count++) sendFetches();
+    const broker = await brokerWithRecord(protocol, MEGABYTE - 1_000, 8 * MEGABYTE);
+    for (let count = 0; count < 30; count++) broker.sendFetches(50);
     let readBytes = 0;
-    sendFetches().on("data", ({ length }: Buffer) => (readBytes += length));
+    broker.sendFetches(50).on("data", ({ length }: Buffer) => (readBytes += length));
     await expect.poll(() => readBytes).toBeGreaterThan(50 * (MEGABYTE - 1_000));
-    await expect.poll(() => logged.join()).toContain("queued.max.response.bytes");
+    await expect.poll(() => broker.logged.join()).toContain("queued.max.response.bytes");
     // The last response that was admitted may exceed the limit.
-    expect(freeBytesMin).toBeGreaterThan(-MEGABYTE);
+    expect(broker.freeBytesMin()).toBeGreaterThan(-MEGABYTE);
   },
 );
+
+test.each(["TCP", "TLS"])(
+  "keeps a slow consumer over %s, and disconnects one that stalled later",
+  async (protocol) => {
+    const recordBytes = 16 * MEGABYTE;
+    const broker = await brokerWithRecord(protocol, recordBytes, 20 * MEGABYTE);
+    const slow = broker.sendFetches(1);
+    let readBytes = 0;
+    // At this rate, Linux completes a write only every seven seconds.
+    const reading = setInterval(() => (readBytes += slow.read(10_000)?.length ?? 0), 50);
+    onTestFinished(() => clearInterval(reading));
+    await expect.poll(() => readBytes).toBeGreaterThan(0);
+    const stalled = broker.sendFetches(1);
+    await expect.poll(() => broker.logged.join()).toContain("queued.max.response.bytes");
+    expect(broker.logged.join()).toContain(`:${stalled.localPort} was disconnected`);
+    clearInterval(reading);
+    slow.on("data", ({ length }: Buffer) => (readBytes += length));
+    await expect.poll(() => readBytes).toBeGreaterThan(recordBytes);
+  },
+);
+
+interface BrokerWithRecord {
+  readonly logged: readonly string[];
+  /** The least free memory for responses so far. */
+  freeBytesMin(): number;
+  /** Opens a connection that fetches the record `count` times. */
+  sendFetches(count: number): Socket;
+}
+
+async function brokerWithRecord(
+  protocol: string,
+  recordBytes: number,
+  responseBytesMax: number,
+): Promise<BrokerWithRecord> {
+  const folder = mkdtempSync(join(tmpdir(), "chronik-unread-"));
+  const port = PORT + (protocol === "TLS" ? 3 : 2);
+  const address = `127.0.0.1:${port}`;
+  const certificates = protocol === "TLS" ? new TestCertificates(folder) : null;
+  const tls = certificates && { ca: readFileSync(certificates.ca) };
+  const logged: string[] = [];
+  let freeBytesMin = responseBytesMax;
+  const broker = await runBroker({
+    id: 1,
+    addresses: [address],
+    folder: join(folder, "data"),
+    log: (text) => logged.push(text),
+    security:
+      certificates === null
+        ? {}
+        : { tls: { keystore: certificates.issue("broker", "IP:127.0.0.1") } },
+    limits: { ...CONNECTION_LIMITS, responseBytesMax },
+    observer: {
+      stepped: ({ config }) => {
+        freeBytesMin = Math.min(freeBytesMin, config.responseMemory!.freeBytes());
+      },
+    },
+  });
+  const sockets: Socket[] = [];
+  onTestFinished(async () => {
+    for (const socket of sockets) socket.destroy();
+    await broker.stop();
+    rmSync(folder, { recursive: true });
+  });
+  await broker.ready;
+  const kafka = new Kafka({ brokers: [address], ssl: tls ?? false, logLevel: logLevel.NOTHING });
+  const [admin, producer] = [kafka.admin(), kafka.producer()];
+  await Promise.all([admin.connect(), producer.connect()]);
+  const configEntries = [{ name: "max.message.bytes", value: `${2 * recordBytes}` }];
+  await admin.createTopics({ topics: [{ topic: "orders", configEntries }] });
+  await producer.send({ topic: "orders", messages: [{ value: Buffer.alloc(recordBytes) }] });
+  await Promise.all([admin.disconnect(), producer.disconnect()]);
+
+  const request = fetchRequest({ maxBytes: MEGABYTE });
+  const frame = encodeRequest(request, { apiVersion: 11, correlationId: 1, clientId: "test" });
+  const sendFetches = (count: number): Socket => {
+    const socket = tls === null ? connect(port, "127.0.0.1") : connectTls(port, "127.0.0.1", tls);
+    sockets.push(socket.on("error", () => {}));
+    socket.write(Buffer.concat(Array.from({ length: count }, () => frame)));
+    return socket;
+  };
+  return { logged, freeBytesMin: () => freeBytesMin, sendFetches };
+}
 
 function produceFrame(): Uint8Array {
   const records = encodeRecordBatch({

@@ -25,5 +25,6 @@ export const CONNECTION_LIMITS: ConnectionLimits = {
   unfinishedBytesMax: 268_435_456,
   // An eighth of this is the largest fetch response.
   responseBytesMax: 134_217_728,
-  stalledMs: 1_000,
+  // A receiver acknowledges up to 130 kB at a time, so this spares readers of 50 kB/s.
+  stalledMs: 3_000,
 };

@@ -20,6 +20,7 @@ import type { SaslLogin } from "../security/saslLogin.ts";
 import { Security } from "../security/security.ts";
 import { MemoryBudget } from "./memoryBudget.ts";
 import { rateLimitedLog } from "./rateLimitedLog.ts";
+import { UnsentResponses } from "./unsentResponses.ts";
 
 /** The callbacks that handle incoming connections and frames. */
 export interface ListenerHost extends HandshakeReceiver {
@@ -59,8 +60,6 @@ const PARTIAL_LIMIT =
   "Partially received requests exceeded the memory limit, and this connection had been stalled the longest.";
 const RESPONSE_LIMIT =
   "Unread responses reached the memory limit, and this client had read nothing for the longest time. Fix the client, or raise queued.max.response.bytes.";
-/** Stalled clients may keep this share of the memory for responses, so that the others still get large ones. */
-const STALLED_SHARE_MAX = 7 / 8;
 
 const endpointsOf = ({ localAddress, localPort, remoteAddress, remotePort }: Socket): string =>
   `${localAddress} ${localPort} ${remoteAddress} ${remotePort}`;
@@ -80,8 +79,7 @@ export class Listener implements ResponseMemory {
   readonly #logins = new Map<number, SaslLogin>();
   readonly #security: Security;
   readonly #unfinished: MemoryBudget;
-  readonly #unsent: MemoryBudget;
-  readonly #stallChecks: NodeJS.Timeout;
+  readonly #unsent: UnsentResponses;
   #endRenewals: () => void = () => {};
   #count = 0;
 
@@ -90,15 +88,13 @@ export class Listener implements ResponseMemory {
     this.#security = security;
     this.#limits = limits;
     this.#log = rateLimitedLog((text) => host.log(text));
-    const budget = (bytesMax: number, reason: string): MemoryBudget =>
-      new MemoryBudget(bytesMax, (socket) => {
-        this.#logDisconnect(socket, reason);
-        // An orderly close would keep the memory in use.
-        socket.destroy();
-      });
-    this.#unfinished = budget(limits.unfinishedBytesMax, PARTIAL_LIMIT);
-    this.#unsent = budget(STALLED_SHARE_MAX * limits.responseBytesMax, RESPONSE_LIMIT);
-    this.#stallChecks = setInterval(() => this.#closeStalled(), limits.stalledMs / 4).unref();
+    const evict = (reason: string) => (socket: Socket) => {
+      this.#logDisconnect(socket, reason);
+      // An orderly close would keep the memory in use.
+      socket.destroy();
+    };
+    this.#unfinished = new MemoryBudget(limits.unfinishedBytesMax, evict(PARTIAL_LIMIT));
+    this.#unsent = new UnsentResponses(limits, evict(RESPONSE_LIMIT));
   }
 
   /** Listens on all the addresses. If one fails, closes the others. */
@@ -172,12 +168,6 @@ export class Listener implements ResponseMemory {
     return isBacklogged || newBytes > this.#limits.unreadBytesMax;
   }
 
-  #closeStalled(): void {
-    const beforeMs = performance.now() - this.#limits.stalledMs;
-    // After a pause of this process, the sockets must first report their progress.
-    setImmediate(() => this.#unsent.enforce((_, sinceMs) => sinceMs < beforeMs));
-  }
-
   adminReply(connection: number, response: AdminResponse): void {
     this.reply(connection, jsonPeerFrame(response));
   }
@@ -221,7 +211,7 @@ export class Listener implements ResponseMemory {
 
   async close(): Promise<void> {
     this.#endRenewals();
-    clearInterval(this.#stallChecks);
+    this.#unsent.close();
     for (const socket of this.#sockets.values()) socket.destroy();
     const closed = this.#servers.map(
       (server) => new Promise((resolve) => server.close(() => resolve(null))),

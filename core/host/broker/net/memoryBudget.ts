@@ -26,6 +26,16 @@ export class MemoryBudget {
     return this.#totalBytes;
   }
 
+  get isExceeded(): boolean {
+    return this.#totalBytes > this.#bytesMax;
+  }
+
+  /** The connections without progress since `atMs`, each with the time of its last progress. */
+  idleSince(atMs: number): Map<Socket, number> {
+    const idle = [...this.#held].filter(([, { sinceMs }]) => sinceMs <= atMs);
+    return new Map(idle.map(([socket, { sinceMs }]) => [socket, sinceMs]));
+  }
+
   /** Records how much a connection holds now, and whether it has made progress since the last call. */
   hold(socket: Socket, bytes: number, hasProgressed = true): void {
     if (hasProgressed) this.release(socket);
@@ -43,7 +53,7 @@ export class MemoryBudget {
   /** Closes the longest stalled of the connections that `mayClose` accepts, until the rest is within the limit. */
   enforce(mayClose: (socket: Socket, sinceMs: number) => boolean): void {
     for (const [socket, { sinceMs }] of this.#held) {
-      if (this.#totalBytes <= this.#bytesMax) return;
+      if (!this.isExceeded) return;
       if (!mayClose(socket, sinceMs)) continue;
       this.release(socket);
       this.#disconnect(socket);

@@ -1,0 +1,40 @@
+import { readFile } from "node:fs/promises";
+import { SocketAddress } from "node:net";
+import type { Socket } from "node:net";
+
+const TABLES = ["/proc/self/net/tcp", "/proc/self/net/tcp6"];
+/** The local address and port, the remote ones, and the send queue, in hexadecimal. */
+const ROW = /^ *\d+: (\w+):(\w+) (\w+):(\w+) \w+ (\w+):/gm;
+
+/**
+ * Returns the bytes that each socket has passed to the kernel, and that its peer has not acknowledged.
+ * Node.js has no API for this, so the result is empty on other systems than Linux.
+ */
+export async function readSendQueues(sockets: readonly Socket[]): Promise<Map<Socket, number>> {
+  const byPorts = new Map<string, Socket[]>();
+  for (const socket of sockets) {
+    const ports = `${socket.localPort} ${socket.remotePort}`;
+    byPorts.set(ports, [...(byPorts.get(ports) ?? []), socket]);
+  }
+  const queues = new Map<Socket, number>();
+  for (const path of TABLES) {
+    const table = await readFile(path, "latin1").catch(() => "");
+    for (const [, local, localPort, remote, remotePort, bytes] of table.matchAll(ROW)) {
+      const socket = byPorts
+        .get(`${numberOf(localPort!)} ${numberOf(remotePort!)}`)
+        ?.find((one) => matches(local!, one.localAddress) && matches(remote!, one.remoteAddress));
+      if (socket !== undefined) queues.set(socket, numberOf(bytes!));
+    }
+  }
+  return queues;
+}
+
+const numberOf = (hex: string): number => Number.parseInt(hex, 16);
+
+/** Linux prints an address as 32-bit words in the machine's byte order, and without its zone. */
+function matches(hex: string, address: string | undefined): boolean {
+  const bytes = Buffer.from(Uint32Array.from(hex.match(/.{8}/g)!, numberOf).buffer);
+  if (bytes.length === 4) return bytes.join(".") === address;
+  const groups = bytes.toString("hex").match(/.{4}/g)!.join(":");
+  return new SocketAddress({ address: groups, family: "ipv6" }).address === address?.split("%")[0];
+}
