@@ -108,6 +108,17 @@ test("the store opens the directories of release 0.6.0, in which node 3 missed t
   }
 });
 
+test("the store opens two directories that release 0.7.0 took over from 0.6.0", async () => {
+  const stored = new URL("../../verify/compat/0.7.0/keyValueStore", import.meta.url);
+  await cp(stored, folder, { recursive: true });
+  await Promise.all([1, 2].map(start));
+  await leader();
+  for (const id of [1, 2]) {
+    const values = await Promise.all(["key-1", "key-110", "color"].map((key) => get(id, key)));
+    expect(values).toEqual(["changed", "value-110", "grün"]);
+  }
+});
+
 test("concurrent clients see a linearizable history while the leader dies and returns", async () => {
   const history = new KeyHistory();
   const nowUs = (): number => Math.round(performance.now() * 1_000);

@@ -6,8 +6,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { index, nodeId, offset } from "@chronik/core/base";
-import { isReassigning } from "@chronik/core/metadata";
+import { isReassigning, metadataVersionOf } from "@chronik/core/metadata";
 import { RawNode } from "@chronik/core/raft";
+import { ConfigOperation, ConfigResourceType } from "@chronik/core/wire";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { SHIPPED_BROKER_CONFIG } from "../../core/broker/testing/shippedConfig.ts";
 import { DAY_MS } from "../../core/broker/testing/cleanedTopic.ts";
@@ -15,6 +16,7 @@ import { responseTo } from "../../core/broker/testing/clusterRequests.ts";
 import { fetchRequest } from "../../core/broker/testing/testCluster.ts";
 import type { TestCluster } from "../../core/broker/testing/testCluster.ts";
 import { openDirectory } from "../../core/host/broker/brokerOptions.ts";
+import { readIdentity } from "../../core/host/storage/disk/identity.ts";
 import { MarksFile } from "../../core/host/storage/disk/marksFile.ts";
 import { openStorage } from "../../core/host/storage.ts";
 import { startBrokersOn, summaryOf } from "./storedCluster.ts";
@@ -220,12 +222,31 @@ test("a raft-mode partition that 0.5.0 stored moves to another broker and back",
   }
 });
 
+interface StoredMoves extends Pick<Expected, "stoppedAtMs" | "partitions"> {
+  /** The sorted replicas of each partition once its move has ended. */
+  readonly replicas: Readonly<Record<string, string>>;
+}
+
+const movesOf = (release: string): StoredMoves =>
+  JSON.parse(readFileSync(join(release, "expected.json"), "utf8")) as StoredMoves;
+
+function expectMovesToEnd(cluster: TestCluster, stored: StoredMoves): void {
+  const partitions = () => [...cluster.controller.metadata.partitions];
+  cluster.runUntil(() =>
+    partitions().every(([, of]) => !isReassigning(of) && of.transferee === undefined),
+  );
+  const found = partitions().map(([key, { leader, replicas }]) => {
+    const log = cluster.broker(leader).replicas.get(key)!;
+    return [key, replicas.toSorted((a, b) => a - b).join(" "), summaryOf(cluster, log, leader)];
+  });
+  expect(found).toEqual(
+    Object.entries(stored.partitions).map(([key, all]) => [key, stored.replicas[key], all]),
+  );
+}
+
 describe("the directories of 0.6.0", () => {
   const release = join(import.meta.dirname, "0.6.0");
-  const stored = JSON.parse(readFileSync(join(release, "expected.json"), "utf8")) as Expected & {
-    /** The sorted replicas of each partition once its move has ended. */
-    readonly replicas: Readonly<Record<string, string>>;
-  };
+  const stored = movesOf(release);
 
   // The brokers stopped while one group was joint, one was copying records, and one had half of a new series of segments.
   test("brokers finish the moves, and serve every record", () => {
@@ -237,17 +258,7 @@ describe("the directories of 0.6.0", () => {
         wallClockOffsetUs: () => stored.stoppedAtMs * 1_000,
       },
     );
-    const partitions = () => [...cluster.controller.metadata.partitions];
-    cluster.runUntil(() =>
-      partitions().every(([, of]) => !isReassigning(of) && of.transferee === undefined),
-    );
-    const found = partitions().map(([key, { leader, replicas }]) => {
-      const log = cluster.broker(leader).replicas.get(key)!;
-      return [key, replicas.toSorted((a, b) => a - b).join(" "), summaryOf(cluster, log, leader)];
-    });
-    expect(found).toEqual(
-      Object.entries(stored.partitions).map(([key, all]) => [key, stored.replicas[key], all]),
-    );
+    expectMovesToEnd(cluster, stored);
   });
 
   test("a broker keeps the starts in its disk marks", async () => {
@@ -265,5 +276,75 @@ describe("the directories of 0.6.0", () => {
       voters: [1],
       learners: [2, 3],
     });
+  });
+});
+
+// Broker 1 has the metadata in a snapshot, and the others in their logs. Throttles of 0 hold three moves.
+describe("the directories of 0.7.0", () => {
+  const release = join(import.meta.dirname, "0.7.0");
+  const stored = movesOf(release);
+  const peers = [1, 2, 3, 4].map(nodeId);
+  const start = (ids: readonly number[]): TestCluster =>
+    startBrokersOn(
+      ids.map((id) => join(release, "data", `n${id}`)),
+      { ...SHIPPED_BROKER_CONFIG, peers, wallClockOffsetUs: () => stored.stoppedAtMs * 1_000 },
+    );
+
+  // Two brokers of four have no quorum, so nothing changes what they stored.
+  test.each([
+    { id: 1, source: "snapshot" },
+    { id: 2, source: "log" },
+  ])("a broker loads the fields of metadata version 2 from its $source", ({ id }) => {
+    const { metadata } = start([1, 2]).broker(id);
+    expect(metadataVersionOf(metadata)).toBe(2);
+    const shortages = [...metadata.nodes].filter(([, node]) => node.diskShortage !== undefined);
+    expect(shortages).toMatchObject([[4, { diskShortage: { isFull: true, groups: [] } }]]);
+    expect(Object.fromEntries(metadata.partitions)).toMatchObject({
+      "lagging-0": { lagging: [3] },
+      "moved-0": { voters: [[2, 3, 4]] },
+      "retargeted-0": { replicas: [3, 1, 2], removingReplicas: [1, 2] },
+    });
+  });
+
+  test("brokers finish the moves once the throttles are deleted, and serve every record", () => {
+    const cluster = start(peers);
+    const moving = [...cluster.controller.metadata.partitions].filter(([, of]) =>
+      isReassigning(of),
+    );
+    expect(moving.map(([key]) => key)).toEqual(["isr-0", "raft-0", "retargeted-0"]);
+    const configs = ["leader", "follower"].map((side) => ({
+      name: `${side}.replication.throttled.rate`,
+      configOperation: ConfigOperation.DELETE,
+      value: null,
+    }));
+    for (const id of peers) {
+      const resources = [
+        { resourceType: ConfigResourceType.BROKER, resourceName: `${id}`, configs },
+      ];
+      responseTo(cluster, { api: "incrementalAlterConfigs", validateOnly: false, resources }, id);
+    }
+    expectMovesToEnd(cluster, stored);
+  });
+
+  test("a broker that was found by an SRV name keeps its identity and its records", async () => {
+    const [address, id] = ["localhost:12363", "3G1FNwjKpsP3UZXpzhydmg"];
+    const folder = copyOf("discovered", release);
+    const discovered = { addresses: [address], voters: [] };
+    expect(await readIdentity(folder)).toMatchObject({ discovered: address, voters: [] });
+    const storage = await openDirectory({
+      id: 1,
+      ...discovered,
+      discovered,
+      folder,
+      log: () => {},
+    });
+    await storage.close();
+    const identity = { metadataVersion: 2, diskId: id, clusterId: id, discovered: address };
+    expect(storage.directory.identity).toMatchObject(identity);
+
+    const cluster = startBrokersOn([join(release, "discovered")], { peers: [] });
+    expect(summaryOf(cluster, cluster.broker(1).replicas.get("kept-0")!, 1)).toBe(
+      "2 records, SHA-256 342455b60032e53a",
+    );
   });
 });

@@ -22,6 +22,7 @@ const FILES = [
   "socketFuzz",
   "sources",
   "startup",
+  "storedMembers",
   "wallClock",
   "watchPage",
 ] as const;

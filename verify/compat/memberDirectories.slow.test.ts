@@ -1,0 +1,130 @@
+/**
+ * Starts `replicate()` on the directories that release 0.7.0 wrote. Nodes a, b and c founded a cluster, which d and e
+ * joined. When they stopped, a was removed, b led, c needed a snapshot, d was leaving, and the learner e had received
+ * nothing. The snapshots of b and d hold a command of c, and their logs its retry.
+ */
+import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { replicate } from "../../core/host/replicate.ts";
+import type { ReplicatedNode, ReplicationError } from "../../core/host/replicate.ts";
+import { testPort } from "../../core/host/testing/testPorts.ts";
+
+const RELEASE = join(import.meta.dirname, "0.7.0");
+const { commandIndexes } = JSON.parse(readFileSync(join(RELEASE, "expected.json"), "utf8")) as {
+  readonly commandIndexes: readonly number[];
+};
+const NAMES = ["a", "b", "c", "d", "e", "solo"];
+const PATIENT = { timeoutMs: 30_000 };
+
+/** The stored addresses are only names, which `ENDPOINTS` maps to the loopback interface. */
+const addressOf = (name: string): string => `${name}.invalid:1`;
+const ENDPOINTS = Object.fromEntries(
+  NAMES.map((name, at) => [addressOf(name), testPort("storedMembers") + at]),
+);
+
+/** Each command has the kinds of data that JSON lacks. */
+const COMMANDS = commandIndexes.map((_, at) => ({
+  name: `command ${at}`,
+  text: "grün 😀",
+  map: new Map([[1, new Set(["a"])]]),
+  bytes: Uint8Array.of(0, 255),
+  big: 2n ** 70n,
+  date: new Date(0),
+  none: undefined,
+}));
+
+interface Journal {
+  readonly commands: unknown[];
+  readonly indexes: number[];
+}
+
+interface Member extends ReplicatedNode {
+  readonly journal: () => Promise<Journal>;
+}
+
+let folder: string;
+const started: ReplicatedNode[] = [];
+const stopAll = (): Promise<void[]> => Promise.all(started.splice(0).map((node) => node.stop()));
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "chronik-compat-"));
+  cpSync(join(RELEASE, "members"), folder, { recursive: true });
+});
+
+afterEach(async () => {
+  await stopAll();
+  rmSync(folder, { recursive: true });
+});
+
+/** The state keeps every command, so that a lost one shows, and so does one that is applied twice. */
+async function start(name: string, onStop?: (reason: ReplicationError) => void): Promise<Member> {
+  let journal: Journal = { commands: [], indexes: [] };
+  const machine = {
+    apply: (command: unknown, index: number) => {
+      journal.indexes.push(index);
+      return journal.commands.push(command);
+    },
+    snapshot: () => journal,
+    restore: (state: Journal) => void (journal = state),
+  };
+  const founders = (name === "solo" ? [name] : ["a", "b", "c"]).map(addressOf);
+  const node = await replicate(machine, {
+    directory: join(folder, name),
+    address: addressOf(name),
+    ...(founders.includes(addressOf(name)) ? { founders } : { join: addressOf("b") }),
+    endpoints: ENDPOINTS,
+    electionTimeoutMs: 500,
+    snapshotEntries: 10,
+    onStop,
+  });
+  started.push(node);
+  return { ...node, journal: () => node.read(() => structuredClone(journal), PATIENT) };
+}
+
+const startAll = (names: readonly string[]): Promise<Member[]> =>
+  Promise.all(names.map((name) => start(name)));
+
+/** The error with which a node fails to start, or stops later. */
+const endOf = (name: string): Promise<unknown> =>
+  new Promise((resolve) => void start(name, resolve).catch(resolve));
+
+test.each(["b", "d"])("%s has every command once, and c gets them from it", async (name) => {
+  for (const member of await startAll([name, "c"])) {
+    expect(await member.journal()).toStrictEqual({ commands: COMMANDS, indexes: commandIndexes });
+  }
+});
+
+test("the learner gets its vote, the removal ends, and a restart loses nothing", async () => {
+  const remaining = ["b", "c", "e"];
+  const [end, [, , learner]] = await Promise.all([endOf("d"), startAll(remaining)]);
+  expect(end).toMatchObject({ code: "REMOVED" });
+  await expect
+    .poll(() => learner!.status().members)
+    .toEqual(
+      remaining.map((name) => ({ address: addressOf(name), isVoter: true, isLeaving: false })),
+    );
+  expect(await learner!.propose("next", PATIENT)).toBe(COMMANDS.length + 1);
+
+  await stopAll();
+  for (const member of await startAll(remaining)) {
+    expect((await member.journal()).commands).toStrictEqual([...COMMANDS, "next"]);
+  }
+});
+
+test("the removed node stays removed", async () => {
+  await startAll(["b", "c"]);
+  expect(await endOf("a")).toMatchObject({ code: "REMOVED" });
+});
+
+test("a node recognizes that a peer has lost the disk named in member.json", async () => {
+  rmSync(join(folder, "c"), { recursive: true });
+  await start("b");
+  expect(await endOf("c")).toMatchObject({ code: "LOST_DISK" });
+});
+
+test("a sole founder without a snapshot replays its log", async () => {
+  const member = await start("solo");
+  expect((await member.journal()).commands).toStrictEqual(COMMANDS.slice(0, 3));
+});
