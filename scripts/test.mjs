@@ -5,9 +5,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { shareBuilds } from "./build/buildOnce.mjs";
+import { changedFiles } from "./changed/changedFiles.mjs";
+import { areaOf, selectTests } from "./changed/selection.mjs";
 import {
   checkNode,
   ensureChromium,
@@ -18,11 +20,20 @@ import {
   tool,
   withoutShell,
 } from "./install.mjs";
-import { readOptions } from "./options.mjs";
+import { readOptions, refuse } from "./options.mjs";
 
 const USAGE = `Usage: npm run test [-- PATTERN...] [--shard N/COUNT]
+       npm run test:changed [-- COMMIT]
 Runs the quick tests. npm run test:integration runs the slow ones, and npm run test:full runs all at full size.
-With patterns, runs the test files of any tier whose paths contain one. With --shard, runs one part of the tests.`;
+With patterns, runs the test files of any tier whose paths contain one. With --shard, runs one part of the tests.
+test:changed runs npm run check, the quick tests, and the slow tests near the changes since COMMIT. The default is
+the upstream branch, or the latest release if there is none.`;
+
+/** The variables that name data from outside the repository, with the folders that are used if they exist. */
+const EXTERNAL_DATA = {
+  CHRONIK_ETCD_DATA: "../shared/reference",
+  CHRONIK_BASELINES: "../shared/released",
+};
 
 /** The arguments with which Vitest and Playwright select each tier. */
 const TIERS = {
@@ -36,30 +47,37 @@ const TIERS = {
 
 const { values, positionals } = readOptions(USAGE, {
   options: {
+    changed: { type: "boolean" },
     full: { type: "boolean" },
     integration: { type: "boolean" },
     shard: { type: "string" },
   },
   allowPositionals: true,
 });
-const scale =
-  ["full", "integration"].find((tier) => values[tier]) ?? process.env.CHRONIK_TEST_SCALE ?? "quick";
+if (values.changed && (positionals.length > 1 || Object.keys(values).length > 1))
+  refuse("test:changed takes one commit at most, and no options.", USAGE);
+const tier = values.changed ? "integration" : ["full", "integration"].find((name) => values[name]);
+const scale = tier ?? process.env.CHRONIK_TEST_SCALE ?? "quick";
 if (!Object.hasOwn(TIERS, scale))
   fail(`Invalid CHRONIK_TEST_SCALE "${scale}". Use one of ${Object.keys(TIERS).join(", ")}.`);
 const shard = values.shard === undefined ? [] : [`--shard=${checkedShard(values.shard)}`];
-const isWholeTier = positionals.length === 0;
+const isWholeTier = positionals.length === 0 && !values.changed;
 
 checkNode();
 ensurePackages();
 shareBuilds();
-const selected = isWholeTier ? TIERS[scale] : matching(positionals);
+const selected = select();
 const reports = mkdtempSync(join(tmpdir(), "chronik-test-"));
 const unitReport = join(reports, "unit.json");
 const pageReports = [];
 const environment = { ...process.env, CHRONIK_TEST_SCALE: scale };
+for (const [variable, folder] of Object.entries(EXTERNAL_DATA)) {
+  if (existsSync(join(root, folder))) environment[variable] ??= join(root, folder);
+}
 if (selected.browser !== null) environment.CHRONIK_CHROMIUM = ensureChromium();
 const failedSteps = [];
 
+if (values.changed) step("check", "node", ["scripts/check.mjs"]);
 // The build comes first, because the commands that some unit tests start serve the page.
 if (selected.browser !== null || !existsSync(join(root, "dist", "index.html"))) {
   step("build", "node", ["scripts/build/buildPage.mjs", "dist"]);
@@ -87,17 +105,66 @@ function checkedShard(text) {
   fail(`Invalid shard "${text}". Use N/COUNT, with N from 1 to COUNT, such as 1/4.`);
 }
 
+function select() {
+  if (values.changed) return nearChanges(positionals[0]);
+  return isWholeTier ? TIERS[scale] : matching(positionals);
+}
+
+/**
+ * Like a row of `TIERS`, with the slow test files that are left out.
+ *
+ * @param {string | undefined} commit
+ */
+function nearChanges(commit) {
+  const { since, paths } = changedFiles(commit);
+  const { units, specs } = testFiles();
+  const slow = [...units.filter((path) => path.endsWith(".slow.test.ts")), ...specs];
+  const { selected: near, leftOut } = selectTests(paths, slow);
+  say(`Changed files since ${since}: ${paths.length}.`);
+  say(`Running ${near.length} of ${slow.length} slow test files:\n${byArea(near)}`);
+  const excluded = ["**/*.full.test.ts", ...leftOut.filter((path) => units.includes(path))];
+  // Playwright matches this against a test's file name, as well as its title and tags.
+  const names = near.filter((path) => specs.includes(path)).map((path) => ` ${basename(path)} `);
+  const grep = `--grep=${["@quick", ...names].join("|")}`;
+  return {
+    unit: excluded.map((path) => `--exclude=${path}`),
+    // The timing tests must run before the others.
+    browser: near.includes("e2e/measured.spec.ts") ? [grep] : [grep, "--no-deps"],
+    leftOut,
+  };
+}
+
+/**
+ * A line for each area, with the names of its test files.
+ *
+ * @param {string[]} paths
+ */
+function byArea(paths) {
+  const lines = [...new Set(paths.map(areaOf))].toSorted().map((area) => {
+    const files = paths.filter((path) => areaOf(path) === area);
+    const names = files.map((path) => basename(path).replace(/\.(slow\.test|spec)\.ts$/, ""));
+    return `  ${area}: ${names.toSorted().join(", ")}`;
+  });
+  return lines.join("\n");
+}
+
+/** The test files of all tiers, for Vitest and for Chromium. */
+function testFiles() {
+  const list = withoutShell(tool("vitest"), ["list", "--filesOnly"]);
+  const units = execFileSync(...list, { cwd: root, encoding: "utf8" }).split("\n");
+  const specs = readdirSync(join(root, "e2e"))
+    .filter((name) => name.endsWith(".spec.ts"))
+    .map((name) => `e2e/${name}`);
+  return { units, specs };
+}
+
 /**
  * Like a row of `TIERS`, with null for a runner that has no matching file.
  *
  * @param {string[]} patterns
  */
 function matching(patterns) {
-  const list = withoutShell(tool("vitest"), ["list", "--filesOnly"]);
-  const units = execFileSync(...list, { cwd: root, encoding: "utf8" }).split("\n");
-  const specs = readdirSync(join(root, "e2e"))
-    .filter((name) => name.endsWith(".spec.ts"))
-    .map((name) => `e2e/${name}`);
+  const { units, specs } = testFiles();
   const parts = patterns.map((pattern) =>
     relative(root, resolve(root, pattern)).replaceAll("\\", "/").toLowerCase(),
   );
@@ -142,7 +209,12 @@ function summarize() {
   const hasFailed = failedSteps.length > 0 || passed === 0;
   for (const line of unit?.testResults.flatMap(skippedChecks) ?? []) say(line);
   if (selected === TIERS.quick) say("Not run: the slow tests. npm run test:integration runs them.");
-  if (isWholeTier && scale !== "full") say("Not run: the long tests. npm run test:full runs them.");
+  if (selected.leftOut?.length > 0)
+    say(
+      `Not run: these slow tests. npm run test:integration runs them.\n${byArea(selected.leftOut)}`,
+    );
+  if ((isWholeTier || values.changed) && scale !== "full")
+    say("Not run: the long tests. npm run test:full runs them.");
   if (selected === TIERS.full && process.platform !== "linux")
     say("Skipped: WebKit, because WebKitGTK needs Linux.");
   if (hasFailed) say(`Failed: ${[failedSteps.join(", "), ...failures].join("\n  ")}`);

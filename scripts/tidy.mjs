@@ -1,6 +1,6 @@
 /** Checks the project rules that the linter cannot express, and prints all violations. */
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { isPackaged } from "./build/copyGuides.mjs";
 import { entryPoints, FIXTURE_ENTRY_POINT } from "./build/entryPoints.mjs";
@@ -38,7 +38,8 @@ const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclud
   encoding: "utf8",
 })
   .split("\n")
-  .filter((path) => path !== "");
+  // Git lists a deleted file until its deletion is staged.
+  .filter((path) => path !== "" && existsSync(join(root, path)));
 
 const rules = [
   {
