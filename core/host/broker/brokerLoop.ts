@@ -1,7 +1,7 @@
 import { clearInterval, setImmediate, setInterval } from "node:timers";
 import { Broker } from "../../broker/index.ts";
 import type { BrokerInput, BrokerOutput, Recovery } from "../../broker/index.ts";
-import type { AdminResponse } from "../../wire/index.ts";
+import type { AdminCommand, AdminResponse } from "../../wire/index.ts";
 import type { BrokerStorage, LoadedBroker } from "../storage.ts";
 import { nowUs } from "./clock.ts";
 import type { ClusterPeers } from "./net/clusterPeers.ts";
@@ -10,13 +10,18 @@ import type { PeerLinks } from "./net/peerLinks.ts";
 import type { PeerReleases } from "./net/peerReleases.ts";
 import type { Security } from "./security/security.ts";
 
-/** The correlation id of a `status` command, whose response also lists the brokers' releases. */
-export const STATUS_ID = 1;
+const ADMIN_TIMEOUT_MS = 5_000;
+
+/** The state of the process's connections to the other brokers, as complete sentences. */
+export interface PeerProblems {
+  rejections(): readonly string[];
+  unreachable(): readonly string[];
+}
 
 /** Observes a broker, for logs and metrics. */
 export interface BrokerObserver {
   /** Called after recovery, before the first step. */
-  recovered?(recovery: Recovery, security: Security, releases: PeerReleases): void;
+  recovered?(recovery: Recovery, security: Security, peers: PeerProblems): void;
   /** May add information about the process to an admin command's response. */
   amended?(response: AdminResponse): AdminResponse;
   /** Called after each step with its input and outputs. The input is null when the broker starts. */
@@ -51,6 +56,9 @@ export class BrokerLoop {
   #startedAtUs = 0;
   /** The inputs received since the last batch, or during recovery. */
   #inputs: BrokerInput[] = [];
+  /** The admin commands that await a response, by connection and correlation id. */
+  readonly #commands = new Map<number, Map<number, AdminCommand>>();
+  #commandCount = 0;
 
   constructor(host: LoopHost) {
     this.#host = host;
@@ -98,6 +106,19 @@ export class BrokerLoop {
     if (this.#inputs.length === 1 && broker !== null) setImmediate(() => this.#runBatch());
   }
 
+  administer(connection: number, command: AdminCommand): void {
+    const correlationId = ++this.#commandCount;
+    const commands = this.#commands.get(connection) ?? new Map<number, AdminCommand>();
+    this.#commands.set(connection, commands.set(correlationId, command));
+    const request = { api: "admin", command, timeoutMs: ADMIN_TIMEOUT_MS } as const;
+    this.submit({ kind: "adminRequest", connection, correlationId, request });
+  }
+
+  clientLeft(connection: number): void {
+    this.#commands.delete(connection);
+    this.submit({ kind: "clientDisconnected", connection });
+  }
+
   #runBatch(): void {
     const running = this.#running;
     const inputs = this.#inputs;
@@ -140,10 +161,11 @@ export class BrokerLoop {
           break;
         case "adminReply": {
           const { connection, correlationId } = output;
-          const response =
-            correlationId === STATUS_ID
-              ? releases.status(output.response, broker.metadata)
-              : output.response;
+          const commands = this.#commands.get(connection);
+          const command = commands?.get(correlationId);
+          if (command === undefined) break;
+          commands?.delete(correlationId);
+          const response = releases.amended(command, output.response, broker.metadata);
           listener.adminReply(connection, observer?.amended?.(response) ?? response);
           break;
         }

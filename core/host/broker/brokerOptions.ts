@@ -9,6 +9,7 @@ import { nowUs } from "./clock.ts";
 import type { FileSystem } from "../storage/disk/fileDisk.ts";
 import type { Identity } from "../storage/disk/identity.ts";
 import type { ConnectionLimits } from "./net/connectionLimits.ts";
+import { silenceLimitMs } from "./net/signsOfLife.ts";
 import type { SecurityOptions } from "./security/security.ts";
 
 /** The brokers behind an SRV name. */
@@ -75,6 +76,11 @@ export function openDirectory(options: BrokerOptions): Promise<BrokerDirectory> 
 export function warnOperator({ log, warn }: BrokerOptions, event: string, text: string): void {
   if (warn === undefined) log(text);
   else warn(event, text);
+}
+
+export function silenceLimitOf({ config }: BrokerOptions): number {
+  const { electionTicks, tickUs } = { ...PRODUCTION_BROKER_CONFIG, ...config };
+  return silenceLimitMs((electionTicks * tickUs) / 1_000);
 }
 
 /** Combines the options with the state stored in the data directory. */

@@ -4,8 +4,8 @@ import { nodeId, observeBroker } from "../../broker/index.ts";
 import type { Broker, BrokerHost } from "../../broker/index.ts";
 import { enableNativeCode } from "../native.ts";
 import type { BrokerDirectory } from "../storage/brokerDirectory.ts";
-import { BrokerLoop, STATUS_ID } from "./brokerLoop.ts";
-import { brokerConfigOf, openDirectory, warnOperator } from "./brokerOptions.ts";
+import { BrokerLoop } from "./brokerLoop.ts";
+import { brokerConfigOf, openDirectory, silenceLimitOf, warnOperator } from "./brokerOptions.ts";
 import type { BrokerOptions } from "./brokerOptions.ts";
 import { nowUs } from "./clock.ts";
 import { handOver } from "./controlledShutdown.ts";
@@ -16,7 +16,6 @@ import { PeerLinks } from "./net/peerLinks.ts";
 import { PeerReleases } from "./net/peerReleases.ts";
 import { Security } from "./security/security.ts";
 
-const ADMIN_TIMEOUT_MS = 5_000;
 const RECOVERING = "The broker is reading its data directory.";
 
 export interface RunningBroker {
@@ -85,6 +84,8 @@ class BrokerProcess implements RunningBroker {
       described: (peer, cluster) => membership.described(this.#loop.broker, peer, cluster),
       metadataVersion: () => membership.metadataVersion,
       releases,
+      silenceLimitMs: silenceLimitOf(options),
+      unreachable: (text) => warnOperator(options, "peerUnreachable", text),
     });
     this.#loop = new BrokerLoop({
       peers: membership.peers,
@@ -132,6 +133,8 @@ class BrokerProcess implements RunningBroker {
       id,
       introduced: ({ from, release }, rejection) =>
         this.#releases.met(from, "inbound", release, rejection),
+      misdirected: (from, to) => this.#releases.misdirected(from, to),
+      silenceLimitMs: silenceLimitOf(this.#options),
       clientFrame: (connection, frame, address) => {
         // Recovery can take minutes, during which other brokers can serve the client.
         if (loop.broker === null && addresses.length > 1) {
@@ -141,17 +144,14 @@ class BrokerProcess implements RunningBroker {
         // During recovery, buffer at most one frame per client.
         if (loop.broker === null) this.#listener?.pause(connection, "start");
       },
-      adminCommand: (connection, command) =>
-        loop.submit({
-          kind: "adminRequest",
-          connection,
-          correlationId: command.kind === "clusterStatus" ? STATUS_ID : 0,
-          request: { api: "admin", command, timeoutMs: ADMIN_TIMEOUT_MS },
-        }),
+      adminCommand: (connection, command) => loop.administer(connection, command),
       observe: () => loop.broker && observeBroker(loop.broker, loop.startedAtUs, nowUs()),
-      clientLeft: (connection) => loop.submit({ kind: "clientDisconnected", connection }),
+      clientLeft: (connection) => loop.clientLeft(connection),
       responsesSent: (connection) => loop.submit({ kind: "responsesSent", connection }),
-      peerConnected: (from, address) => this.#links.announced(from, address),
+      peerConnected: (from, address) => {
+        this.#links.announced(from, address);
+        this.#links.peerConnected(from);
+      },
       peerMessage: (from, message) =>
         loop.submit({ kind: "peerMessage", from: nodeId(from), message }),
       log,
@@ -167,7 +167,10 @@ class BrokerProcess implements RunningBroker {
       { ...config, host: describeHost(path, this.#security), responseMemory: this.#listener! },
       (completion) => this.#loop.submit({ kind: "diskCompletion", completion }),
     );
-    this.#options.observer?.recovered?.(loaded.recovery, this.#security, this.#releases);
+    this.#options.observer?.recovered?.(loaded.recovery, this.#security, {
+      rejections: () => this.#releases.rejections(),
+      unreachable: () => this.#links.unreachable(),
+    });
     this.#loop.start(loaded, this.#listener!);
   }
 

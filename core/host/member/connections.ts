@@ -10,6 +10,7 @@ import type { PeerCertificate } from "node:tls";
 import { messageOf } from "../../member/call.ts";
 import { FrameSplitter } from "../../wire/index.ts";
 import { hostAndPort } from "../broker/net/address.ts";
+import { wasClosedByPeer } from "../broker/net/link.ts";
 import { jsonPeerFrame, peerFramePayload, readJsonPeerFrame } from "../broker/net/peerFrame.ts";
 import { connectSocket } from "../broker/security/brokerSocket.ts";
 import { isLoopback, Security } from "../broker/security/security.ts";
@@ -21,8 +22,18 @@ export interface Hello {
   readonly version: number;
   readonly address: string;
   readonly identity?: Identity;
+  /** The ID of the node that the sender means to reach. A node of 0.7.0 neither sends nor checks it. */
+  readonly to?: number;
+  /** Requests acknowledgments; see `signsOfLife.ts`. */
+  readonly acknowledge?: boolean;
   /** Set if the connection carries one snapshot of this size, instead of messages. */
   readonly snapshotBytes?: number;
+}
+
+/** The response to a `Hello` with an identity. */
+export interface Welcome extends Identity {
+  /** Grants the request `Hello.acknowledge`. */
+  readonly acknowledges?: boolean;
 }
 
 /** Takes the payload of each frame after the first. */
@@ -145,11 +156,10 @@ export const NO_RESPONSE =
   'it closed the connection. Check that it is a node, and that the option "tls" is the same on both';
 
 /** Why a connection closed without a response; null if the node is only down or slow. */
-export function mistakeBehind({ errored, readableEnded }: Socket): string | null {
-  if (errored === null) return readableEnded ? NO_RESPONSE : null;
-  const { code = "", message } = errored as NodeJS.ErrnoException;
-  if (OUTAGES.includes(code)) return null;
-  return code === "ECONNRESET" || code === "EPIPE" ? NO_RESPONSE : message.trim();
+export function mistakeBehind(socket: Socket): string | null {
+  if (wasClosedByPeer(socket)) return NO_RESPONSE;
+  const error: NodeJS.ErrnoException | null = socket.errored;
+  return error === null || OUTAGES.includes(error.code ?? "") ? null : error.message.trim();
 }
 
 function readFrames(socket: Socket, first: (json: unknown) => Reader | null): void {

@@ -8,6 +8,7 @@ import type { Subject } from "../../member/call.ts";
 import { Calls } from "../../member/calls.ts";
 import { Member } from "../../member/member.ts";
 import type { StateMachine } from "../../member/replicatedState.ts";
+import { silenceLimitMs } from "../broker/net/signsOfLife.ts";
 import { TIMER_MAX_MS } from "../cluster/arguments.ts";
 import { Acquaintances } from "./acquaintances.ts";
 import { V8_CODEC } from "./codec.ts";
@@ -70,6 +71,7 @@ export class MemberHost {
     const roster = (): Member["state"]["roster"] => member.state.roster;
     const timeoutMs = ADMISSION_ELECTION_TIMEOUTS * electionTimeoutMs;
     this.#transport = new Transport(connections, new Acquaintances(directory, identity, roster), {
+      silenceLimitMs: silenceLimitMs(electionTimeoutMs),
       roster,
       receive: (from, packet) => this.#step(() => member.receive(from, packet)),
       disconnected: (from) => member.disconnected(from),

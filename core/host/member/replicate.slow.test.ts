@@ -477,7 +477,10 @@ describe("connections", () => {
     await start(C);
     await start(A, { endpoints: { [B]: C } });
     const problem = `Cannot connect to the member ${B}: ${C} responds in its place.`;
-    await vi.waitFor(() => expect(warnings).toEqual([problem]), WAIT);
+    // The last two come from C.
+    const reached = expect.stringContaining(`The member ${A} reached ${C} in place of ${B}.`);
+    const down = `Cannot connect to the member ${B}: ECONNREFUSED.`;
+    await vi.waitFor(() => expect(warnings.toSorted()).toEqual([problem, down, reached]), WAIT);
   });
 
   test("a port alone is on the loopback interface", async () => {

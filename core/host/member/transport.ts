@@ -7,20 +7,25 @@ import type { Packet } from "../../member/packet.ts";
 import { SNAPSHOT_BYTES_MAX } from "../../member/replicatedState.ts";
 import type { Roster } from "../../member/roster.ts";
 import { decodeMessage, encodeMessage } from "../../raft/index.ts";
-import type { Message, MessageDecodeError, Snapshot } from "../../raft/index.ts";
+import type { MessageDecodeError } from "../../raft/index.ts";
 import { isAddress } from "../broker/net/address.ts";
+import type { Outage } from "../broker/net/link.ts";
 import { Links } from "../broker/net/links.ts";
 import { jsonPeerFrame, peerFrame } from "../broker/net/peerFrame.ts";
+import { rateLimitedLog } from "../broker/net/rateLimitedLog.ts";
+import { acknowledge } from "../broker/net/signsOfLife.ts";
 import type { Acquaintances } from "./acquaintances.ts";
-import { IDLE_MS, mistakeBehind, NO_RESPONSE } from "./connections.ts";
-import type { Connections, Hello, Reader } from "./connections.ts";
+import { mistakeBehind, NO_RESPONSE } from "./connections.ts";
+import type { Connections, Hello, Reader, Welcome } from "./connections.ts";
 import { isIdentity, lostDisk, relationOf, VERSION } from "./identity.ts";
 import type { Identity } from "./identity.ts";
 import type { JoinResponse } from "./joining.ts";
-import { snapshotReader, writeSnapshot } from "./snapshotStream.ts";
+import { snapshotReader, SnapshotSender } from "./snapshotStream.ts";
 
 /** The node that a transport serves. */
 export interface TransportHost {
+  /** See `silenceLimitMs`. */
+  readonly silenceLimitMs: number;
   roster(): Roster;
   receive(from: NodeId, packet: Packet): void;
   disconnected(from: NodeId): void;
@@ -39,8 +44,10 @@ export class Transport {
   readonly #acquaintances: Acquaintances;
   readonly #host: TransportHost;
   readonly #links: Links<Packet>;
-  /** The connection of the latest snapshot, by recipient. */
-  readonly #snapshots = new Map<NodeId, Socket>();
+  readonly #snapshots: SnapshotSender;
+  /** The incoming connection that has delivered each peer's latest packet. */
+  readonly #incoming = new Map<NodeId, Socket>();
+  readonly #warn = rateLimitedLog((text) => process.emitWarning(text));
   /** Why the latest handshakes with a member failed, and how many did. */
   readonly #problems = new Map<number, { readonly text: string; readonly count: number }>();
 
@@ -49,10 +56,21 @@ export class Transport {
     this.#acquaintances = acquaintances;
     this.#host = host;
     this.#links = new Links({
+      silenceLimitMs: host.silenceLimitMs,
       addressOf: (peer) => host.roster().get(peer as NodeId)?.address,
       connect: (peer, address, accepted) =>
-        this.#connect(peer, address, this.#hello, () => (accepted(), null)),
+        this.#connect(peer, address, {}, (acknowledges) => (accepted(acknowledges), null)),
       encode: (packet) => [peerFrame(encodePacket(packet))],
+      lost: (outage) => this.#describe(outage).forEach((text) => process.emitWarning(text)),
+    });
+    this.#snapshots = new SnapshotSender(host.silenceLimitMs, {
+      connect: (to, snapshotBytes, accepted) => {
+        const address = this.addressOf(to);
+        return address === undefined
+          ? null
+          : this.#connect(to, address, { snapshotBytes }, accepted);
+      },
+      sent: (to, outcome) => host.snapshotSent(to, outcome),
     });
     connections.serve((hello, socket) => this.#accept(Object(hello) as Partial<Hello>, socket));
   }
@@ -62,14 +80,15 @@ export class Transport {
     return this.#links.addressOf(id);
   }
 
-  /** The mistakes in the configuration that keep this node from its peers. */
+  /** The mistakes in the configuration and the outages that keep this node from its peers. */
   get problems(): readonly string[] {
-    return this.#peers.flatMap(({ id }) => this.#problems.get(id)?.text ?? []);
+    const mistakes = this.#peers.flatMap(({ id }) => this.#problems.get(id)?.text ?? []);
+    return [...mistakes, ...this.#links.outages().flatMap((outage) => this.#describe(outage))];
   }
 
   send(to: NodeId, packet: Packet): void {
     if (typeof packet === "string" || packet.snapshot === null) this.#links.send(to, packet);
-    else this.#sendSnapshot(packet, packet.snapshot);
+    else this.#snapshots.send(packet, packet.snapshot);
   }
 
   flush(): Promise<void> {
@@ -111,7 +130,13 @@ export class Transport {
     return { version: VERSION, address: identity.address, identity };
   }
 
-  #connect(peer: number, address: string, hello: Hello, accepted: () => Reader | null): Socket {
+  #connect(
+    peer: number,
+    address: string,
+    content: Pick<Hello, "snapshotBytes">,
+    accepted: (acknowledges: boolean) => Reader | null,
+  ): Socket {
+    const hello = { ...this.#hello, ...content, to: peer, acknowledge: true };
     let hasResponded = false;
     const socket = this.#connections.dial(address, hello, (response) => {
       hasResponded = true;
@@ -119,7 +144,8 @@ export class Transport {
       if (problem === null) this.#problems.delete(peer);
       else this.#noteProblem(peer, address, problem);
       // A removed member's address may belong to a new one.
-      if (problem === null && (response as Identity).id === peer) return accepted();
+      const { id, acknowledges } = Object(response) as Partial<Welcome>;
+      if (problem === null && id === peer) return accepted(acknowledges === true);
       socket.destroy();
       return null;
     });
@@ -141,30 +167,16 @@ export class Transport {
   }
 
   #noteProblem(peer: number, address: string, reason: string): void {
-    const text = `Cannot connect to the member ${address}: ${messageOf(reason)}.`;
+    const text = cannotConnect(address, reason);
     const count = (this.#problems.get(peer)?.count ?? 0) + 1;
     this.#problems.set(peer, { text, count });
     if (count === FAILURES_BEFORE_WARNING) process.emitWarning(text);
   }
 
-  #sendSnapshot(message: Message, snapshot: Snapshot): void {
-    const { to } = message;
-    const address = this.addressOf(to);
-    if (address === undefined) return this.#host.snapshotSent(to, "failed");
-    let outcome: "finished" | "failed" = "failed";
-    const hello = { ...this.#hello, snapshotBytes: snapshot.data.length };
-    const socket = this.#connect(to, address, hello, () => {
-      writeSnapshot(socket, message, snapshot);
-      return () => void (outcome = "finished");
-    });
-    this.#snapshots.get(to)?.destroy();
-    this.#snapshots.set(to, socket);
-    socket.setTimeout(IDLE_MS, () => socket.destroy());
-    socket.on("close", () => {
-      if (this.#snapshots.get(to) !== socket) return;
-      this.#snapshots.delete(to);
-      this.#host.snapshotSent(to, outcome);
-    });
+  /** A mistake has its own, more specific text, and a removed member is not missed. */
+  #describe({ peer, address, reason }: Outage): string[] {
+    const isMissed = !this.#problems.has(peer) && this.#peers.some(({ id }) => id === peer);
+    return isMissed ? [cannotConnect(address, reason)] : [];
   }
 
   #accept(hello: Partial<Hello>, socket: Socket): Reader | null {
@@ -182,20 +194,52 @@ export class Transport {
     }
     if (!isIdentity(identity) || identity.address !== address)
       return refuse("it needs an identity.");
+    const acknowledges = hello.acknowledge === true;
+    const welcome: Welcome = { ...this.#acquaintances.identity, acknowledges };
     // The response comes first, because the other node may be the one that must stop.
-    socket.write(jsonPeerFrame(this.#acquaintances.identity));
-    if (this.#meet(identity) !== null) return (socket.end(), null);
-    const deliver = (packet: Packet): void => this.#host.receive(identity.id, packet);
-    if (snapshotBytes !== undefined) {
-      const isSize = snapshotBytes >>> 0 === snapshotBytes && snapshotBytes <= SNAPSHOT_BYTES_MAX;
-      return isSize ? snapshotReader(socket, snapshotBytes, deliver) : (socket.end(), null);
-    }
-    socket.setTimeout(0).on("close", () => this.#host.disconnected(identity.id));
+    socket.write(jsonPeerFrame(welcome));
+    if (this.#meet(identity) !== null || this.#isMisdirected(identity, hello.to))
+      return (socket.end(), null);
+    if (acknowledges) acknowledge(socket, this.#host.silenceLimitMs);
+    if (snapshotBytes === undefined) return this.#packetReader(identity, socket);
+    const isSize = snapshotBytes >>> 0 === snapshotBytes && snapshotBytes <= SNAPSHOT_BYTES_MAX;
+    if (!isSize) return (socket.end(), null);
+    return snapshotReader(socket, snapshotBytes, (it) => this.#deliver(identity, it, socket));
+  }
+
+  #packetReader(from: Identity, socket: Socket): Reader {
+    const { id } = from;
+    this.#links.peerConnected(id);
+    socket.setTimeout(0).on("close", () => {
+      if (this.#incoming.get(id) !== socket) return;
+      this.#incoming.delete(id);
+      this.#host.disconnected(id);
+    });
     return (payload) => {
+      // A ping is empty.
+      if (payload.length === 0) return;
       const packet = decodePacket(payload);
-      if (typeof packet === "object" && "error" in packet) socket.destroy();
-      else deliver(packet);
+      if (typeof packet === "object" && "error" in packet) return void socket.destroy();
+      // The earlier connection has ended for the sender, even if it never closes here.
+      if (this.#incoming.get(id) !== socket) this.#host.disconnected(id);
+      this.#incoming.set(id, socket);
+      this.#deliver(from, packet, socket);
     };
+  }
+
+  #deliver(from: Identity, packet: Packet, socket: Socket): void {
+    if (typeof packet === "object" && this.#isMisdirected(from, packet.to)) socket.destroy();
+    else this.#host.receive(from.id, packet);
+  }
+
+  /** Warns if a peer means another node. That is no mistake if this node has a removed member's address. */
+  #isMisdirected(from: Identity, to: number | undefined): boolean {
+    const { id, address } = this.#acquaintances.identity;
+    if (to === undefined || to === id) return false;
+    const meant = this.#host.roster().get(to as NodeId)?.address ?? address;
+    const text = `The member ${from.address} reached ${address} in place of ${meant}. Check its option "endpoints" and the DNS records.`;
+    if (meant !== address) this.#warn(text, text);
+    return true;
   }
 
   async #admit(address: string): Promise<JoinResponse> {
@@ -222,6 +266,9 @@ export class Transport {
     }
   }
 }
+
+const cannotConnect = (address: string, reason: string): string =>
+  `Cannot connect to the member ${address}: ${messageOf(reason)}.`;
 
 /** A notice is one byte, its position in `NOTICES`. */
 const encodePacket = (packet: Packet): Uint8Array =>

@@ -2,6 +2,7 @@ import type { NodeId } from "../../../base/ids.ts";
 import type { Broker, BrokerInput } from "../../../broker/index.ts";
 import { isAlive } from "../../../metadata/index.ts";
 import type { AdminResponse } from "../../../wire/index.ts";
+import type { PeerProblems } from "../brokerLoop.ts";
 
 /** An election takes up to two election timeouts, and must not fail the health checks of all brokers. */
 const SILENT_ELECTION_TIMEOUTS = 3;
@@ -15,12 +16,10 @@ export interface Problem {
 }
 
 /** Process state that the broker itself cannot see. */
-export interface ProcessState {
+export interface ProcessState extends PeerProblems {
   /** How long the disk has been working on the current sync. */
   diskStalledUs(atUs: number): number;
   securityProblem(): string | null;
-  /** See `PeerReleases.rejections`. */
-  peerRejections(): readonly string[];
 }
 
 /** Decides whether a broker is healthy. Without a controller its metadata is stale, so it also tracks its peers. */
@@ -66,7 +65,7 @@ export class BrokerHealth {
 
   /** The peers that this broker cannot talk to. They do not make it unhealthy, or one would fail all probes. */
   warnings(): readonly string[] {
-    return this.#process.peerRejections();
+    return [...this.#process.rejections(), ...this.#process.unreachable()];
   }
 
   /** Without a controller no broker gets fenced, so count only the brokers heard from recently. */
@@ -97,9 +96,11 @@ export class BrokerHealth {
       return `The disk has not completed a write for ${DISK_STALL_US / 1_000_000} s.`;
     }
     if (!this.#isRecent(broker, this.#controllerHeardAtUs)) {
-      const causes = this.warnings();
-      if (causes.length > 0) return `No controller is reachable. ${causes.join(" ")}`;
-      return "No controller is reachable: a majority of the brokers must be running and connected.";
+      const finding =
+        this.#process.rejections().length > 0
+          ? "No controller is reachable."
+          : "No controller is reachable: a majority of the brokers must be running and connected.";
+      return [finding, ...this.warnings()].join(" ");
     }
     return this.#process.securityProblem();
   }

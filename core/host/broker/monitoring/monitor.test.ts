@@ -71,7 +71,11 @@ test("a rejected peer is named as the cause of a lost quorum, but does not fail 
   const { cluster, others, monitor, log, healthProblem } = monitored(3);
   const reason = "n2 runs release 0.6.0, which is too old.";
   const recovery = { ok: true, event: null } as Recovery;
-  monitor.recovered(recovery, { problem: null }, { rejections: () => [reason] });
+  monitor.recovered(
+    recovery,
+    { problem: null },
+    { rejections: () => [reason], unreachable: () => [] },
+  );
   expect([healthProblem(), monitor.metrics!.healthWarnings()]).toEqual([null, [reason]]);
   for (const id of others) cluster.kill(id);
   cluster.run(6 * SECOND_US);

@@ -4,8 +4,7 @@ import { logChange, logRecovery, logSlowSync } from "../log/brokerLog.ts";
 import { DebugLog } from "../log/debugLog.ts";
 import type { EventLog } from "../log/eventLog.ts";
 import { BrokerMetrics } from "../metrics/brokerMetrics.ts";
-import type { BrokerObserver } from "../brokerLoop.ts";
-import type { PeerReleases } from "../net/peerReleases.ts";
+import type { BrokerObserver, PeerProblems } from "../brokerLoop.ts";
 import type { Security } from "../security/security.ts";
 import { BrokerChanges } from "./brokerChanges.ts";
 import { BrokerHealth } from "./health.ts";
@@ -22,7 +21,7 @@ export class Monitor implements BrokerObserver {
   readonly #changes: BrokerChanges;
   readonly #syncs: SyncTimer;
   #security: Pick<Security, "problem"> | null = null;
-  #releases: Pick<PeerReleases, "rejections"> | undefined;
+  #peers: PeerProblems | undefined;
   #loggedFault: string | null = null;
 
   constructor(log: EventLog, hasMetrics: boolean) {
@@ -31,7 +30,8 @@ export class Monitor implements BrokerObserver {
     this.health = new BrokerHealth({
       diskStalledUs: (atUs) => this.#syncs.stalledUs(atUs),
       securityProblem: () => this.#security?.problem ?? null,
-      peerRejections: () => this.#releases?.rejections() ?? [],
+      rejections: () => this.#peers?.rejections() ?? [],
+      unreachable: () => this.#peers?.unreachable() ?? [],
     });
     this.metrics = hasMetrics ? new BrokerMetrics(this.health) : null;
     this.#changes = new BrokerChanges((change) => {
@@ -44,12 +44,8 @@ export class Monitor implements BrokerObserver {
     });
   }
 
-  recovered(
-    recovery: Recovery,
-    security: Pick<Security, "problem">,
-    releases?: Pick<PeerReleases, "rejections">,
-  ): void {
-    this.#releases = releases;
+  recovered(recovery: Recovery, security: Pick<Security, "problem">, peers?: PeerProblems): void {
+    this.#peers = peers;
     this.#security = security;
     if (recovery.ok) logRecovery(this.#log, recovery.event);
   }

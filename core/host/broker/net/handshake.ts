@@ -26,6 +26,10 @@ export interface Handshake extends Release {
   readonly clusterId?: string;
   /** The broker id, starting at 1; 0 for an admin client. */
   readonly from: number;
+  /** The broker that the sender means to reach. A broker of 0.7.0 neither sends nor checks it. */
+  readonly to?: number;
+  /** Requests acknowledgments; see `signsOfLife.ts`. */
+  readonly acknowledge?: boolean;
   /** This broker's current address, since the other brokers' lists may be outdated. */
   readonly address?: string;
   /** The SCRAM-SHA-256 client-first message, if the sender has a password. A `Proof` follows the response. */
@@ -50,6 +54,10 @@ export interface HandshakeResponse extends Partial<Release> {
    * joining. Since 0.7.0 also sent to an admin client, the role of a broker that does not know its address yet.
    */
   readonly cluster?: ClusterDescription;
+  /** The responder's broker id. Sent with `cluster`, if the handshake has named its receiver. */
+  readonly id?: number;
+  /** Grants the request `Handshake.acknowledge`. */
+  readonly acknowledges?: boolean;
 }
 
 export interface ClusterDescription extends ClusterIdentity {
@@ -65,11 +73,15 @@ export interface HandshakeReceiver {
   readonly metadataVersion: number;
   /** A broker of this cluster has sent a handshake. `rejection` is null unless its release is incompatible. */
   introduced(handshake: Handshake, rejection: string | null): void;
+  /** A broker of this cluster has reached this one in place of the broker `to`. */
+  misdirected(from: number, to: number): void;
 }
 
 /** Limits how much state a handshake can make a broker keep. */
 const BROKER_ID_MAX = 1_000;
 const RELEASE_LENGTH_MAX = 100;
+
+export const CHECK_ADDRESS = "Check --id, the list of brokers and their DNS records.";
 
 export const OWN_RELEASE: Release = { release: version(), metadataVersion: METADATA_VERSION };
 
@@ -89,13 +101,13 @@ export function handshakeOf(
 export function readHandshake(frame: Uint8Array): Handshake | null {
   const handshake = Object(readJsonPeerFrame(frame)) as Partial<Handshake>;
   const { format, role, cluster, from, address = "", scram = "" } = handshake;
-  const { clusterId = "", voters = [] } = handshake;
+  const { clusterId = "", voters = [], to = 0 } = handshake;
   const texts = [format, cluster, clusterId, address, scram];
   const isHandshake =
     isRelease(handshake) &&
     isListOf(voters, Number.isSafeInteger) &&
     texts.every((text) => typeof text === "string") &&
-    Number.isSafeInteger(from) &&
+    [from, to].every(Number.isSafeInteger) &&
     (role === "broker" || role === "admin");
   return isHandshake ? (handshake as Handshake) : null;
 }
@@ -127,6 +139,10 @@ export function incompatibilityOf(
   const releases = `n${from} runs release ${release} and n${id} runs ${OWN_RELEASE.release}`;
   return `${releases}, which are incompatible. Run the same release on all brokers.`;
 }
+
+/** The problem of the broker `id`, which `from` has reached in place of `to`. */
+export const misdirection = (from: number, to: number, id: number): string =>
+  `n${from} reached n${id} at its address for n${to}. ${CHECK_ADDRESS}`;
 
 /** Returns why the sender is not a broker of the receiver's cluster, or null if it is. */
 export function identityProblem(

@@ -28,6 +28,7 @@ const receiver: HandshakeReceiver = {
   id: 1,
   metadataVersion: 1,
   introduced: () => {},
+  misdirected: () => {},
   cluster: {
     name: "private",
     isNamed: true,

@@ -1,5 +1,11 @@
 import type { Socket } from "node:net";
-import { identityProblem, incompatibilityOf, OWN_RELEASE, readHandshake } from "./handshake.ts";
+import {
+  identityProblem,
+  incompatibilityOf,
+  misdirection,
+  OWN_RELEASE,
+  readHandshake,
+} from "./handshake.ts";
 import type { HandshakeReceiver, Handshake, Proof, HandshakeResponse } from "./handshake.ts";
 import { readJsonPeerFrame } from "./peerFrame.ts";
 import { hostAndPort } from "./address.ts";
@@ -21,6 +27,7 @@ export class InboundHandshake {
   readonly #scram: ScramServer | null;
   #handshake: Handshake | null = null;
   #isAdmitted = false;
+  #isReported = false;
 
   constructor(receiver: HandshakeReceiver, security: Security, socket: Socket) {
     this.#receiver = receiver;
@@ -32,6 +39,11 @@ export class InboundHandshake {
   /** The handshake of the admitted peer; null until it is admitted. */
   get admitted(): Handshake | null {
     return this.#isAdmitted ? this.#handshake : null;
+  }
+
+  /** Whether the receiver has been told the outcome, so that a rejection needs no other line in the log. */
+  get isReported(): boolean {
+    return this.#isReported;
   }
 
   /** Responds to a handshake frame; null if the frame is not a handshake. */
@@ -79,11 +91,19 @@ export class InboundHandshake {
     const foreign = identityProblem(handshake, receiver);
     const hostProblem = this.#hostProblem(handshake);
     if (hostProblem !== null) return { refusal: foreign ?? hostProblem };
-    const { cluster } = receiver;
-    if (foreign !== null) return { refusal: foreign, cluster };
+    const { cluster, id } = receiver;
+    const { from, to, acknowledge } = handshake;
+    const own = { cluster, ...(to !== undefined && { id }) };
+    if (foreign !== null) return { refusal: foreign, ...own };
+    this.#isReported = true;
+    if (to !== undefined && to !== id) {
+      receiver.misdirected(from, to);
+      return { refusal: misdirection(from, to, id), ...own };
+    }
     const refusal = incompatibilityOf(handshake, receiver);
     receiver.introduced(handshake, refusal);
-    return { refusal, cluster, ...(refusal === null && OWN_RELEASE) };
+    if (refusal !== null) return { refusal, ...own };
+    return { refusal, ...own, ...OWN_RELEASE, ...(acknowledge === true && { acknowledges: true }) };
   }
 
   #trustProblem({ from }: Handshake): string | null {

@@ -2,28 +2,33 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import type { Server, Socket } from "node:net";
 import { createServer as createTlsServer, Server as TlsServer } from "node:tls";
-import { decodePeerMessage } from "../../../broker/index.ts";
-import type { ObservedBroker, PeerMessage, ResponseMemory } from "../../../broker/index.ts";
+import type { ObservedBroker, ResponseMemory } from "../../../broker/index.ts";
 import { parseAdminCommand } from "../../../broker/admin.ts";
 import { FrameSplitter } from "../../../wire/index.ts";
 import type { AdminCommand, AdminResponse } from "../../../wire/index.ts";
 import { ClientChannel } from "./clientChannel.ts";
 import { CONNECTION_LIMITS } from "./connectionLimits.ts";
 import type { ConnectionLimits } from "./connectionLimits.ts";
-import { OBSERVE, tooOld } from "./handshake.ts";
-import type { Handshake, HandshakeReceiver } from "./handshake.ts";
+import { OBSERVE } from "./handshake.ts";
+import type { Handshake } from "./handshake.ts";
 import { jsonPeerFrame, PEER_MAGIC, readJsonPeerFrame } from "./peerFrame.ts";
 import { hostAndPort } from "./address.ts";
 import { InboundHandshake } from "./inboundHandshake.ts";
+import { receivePeerFrames, REPORTED } from "./inboundPeer.ts";
+import type { Closing, PeerReceiver } from "./inboundPeer.ts";
 import { peerCertificateProblem } from "../security/brokerSocket.ts";
 import type { SaslLogin } from "../security/saslLogin.ts";
 import { Security } from "../security/security.ts";
 import { MemoryBudget } from "./memoryBudget.ts";
 import { rateLimitedLog } from "./rateLimitedLog.ts";
+import type { RateLimitedLog } from "./rateLimitedLog.ts";
+import { acknowledge } from "./signsOfLife.ts";
 import { UnsentResponses } from "./unsentResponses.ts";
 
 /** The callbacks that handle incoming connections and frames. */
-export interface ListenerHost extends HandshakeReceiver {
+export interface ListenerHost extends PeerReceiver {
+  /** See `silenceLimitMs`. */
+  readonly silenceLimitMs: number;
   /** `address` is the client's IP address. */
   clientFrame(connection: number, frame: Uint8Array, address: string | undefined): void;
   adminCommand(connection: number, command: AdminCommand): void;
@@ -35,14 +40,13 @@ export interface ListenerHost extends HandshakeReceiver {
   responsesSent(connection: number): void;
   /** Another broker has completed its handshake and announced its address. */
   peerConnected(from: number, address: string): void;
-  peerMessage(from: number, message: PeerMessage): void;
   log(text: string): void;
 }
 
 /** Handles the frames of one connection. */
 interface FrameHandler {
   /** Returns why the connection must be closed, or null. */
-  receive(frames: readonly Uint8Array[]): string | null;
+  receive(frames: readonly Uint8Array[]): Closing | null;
   /** Called when the remote side has finished sending. */
   ended(): void;
 }
@@ -68,7 +72,7 @@ const endpointsOf = ({ localAddress, localPort, remoteAddress, remotePort }: Soc
 export class Listener implements ResponseMemory {
   readonly #host: ListenerHost;
   readonly #limits: ConnectionLimits;
-  readonly #log: (text: string) => void;
+  readonly #log: RateLimitedLog;
   readonly #servers: Server[] = [];
   /** The TCP sockets, by their endpoints. */
   readonly #sockets = new Map<string, Socket>();
@@ -142,7 +146,8 @@ export class Listener implements ResponseMemory {
         problem === null
           ? `TLS: ${message.trim()}`
           : `The client certificate was rejected: ${problem}`;
-      this.#log(`${socket.remoteAddress ?? "A client"} was disconnected. ${reason}.`);
+      const text = `${socket.remoteAddress ?? "A client"} was disconnected. ${reason}.`;
+      this.#log(text, text);
     });
     await once(server.listen(hostAndPort(address)), "listening");
     this.#servers.push(server);
@@ -268,7 +273,8 @@ export class Listener implements ResponseMemory {
       const problem = split.ok
         ? handler.receive(split.frames)
         : `Invalid frame at byte ${split.offset}: ${split.message}.`;
-      if (problem !== null) return this.#end(socket, problem);
+      // A broker with the wrong settings repeats its mistake ten times a second, from changing ports.
+      if (problem !== null) return this.#end(socket, problem, true);
       hold();
     });
   }
@@ -358,12 +364,10 @@ export class Listener implements ResponseMemory {
           if (response === null)
             return "Incompatible inter-broker handshake. Run the same release on all brokers.";
           socket.write(jsonPeerFrame(response));
-          if (response.refusal !== null) return response.refusal;
+          if (response.refusal !== null) return inbound.isReported ? REPORTED : response.refusal;
           const { admitted } = inbound;
           if (admitted === null) continue;
           onEstablished();
-          const { from, address } = admitted;
-          if (address !== undefined) this.#host.peerConnected(from, address);
           if (admitted.role === "broker") onBrokerAdmitted();
           handler =
             admitted.role === "admin" ? this.#administrator(socket) : this.#peer(socket, admitted);
@@ -385,25 +389,17 @@ export class Listener implements ResponseMemory {
   }
 
   #peer(socket: Socket, handshake: Handshake): FrameHandler {
-    const { from } = handshake;
+    const { from, address } = handshake;
+    if (address !== undefined) this.#host.peerConnected(from, address);
+    if (handshake.acknowledge === true) acknowledge(socket, this.#host.silenceLimitMs);
     return {
-      receive: (frames) => {
-        // The version may have risen since the handshake, while the peer was waiting to be added.
-        const rejection = tooOld(from, handshake, this.#host.metadataVersion);
-        if (rejection !== null) return rejection;
-        for (const frame of frames) {
-          const decoded = decodePeerMessage(frame);
-          if (!decoded.ok) return `Invalid message from n${from}. ${decoded.reason}`;
-          this.#host.peerMessage(from, decoded.message);
-        }
-        return null;
-      },
+      receive: (frames) => receivePeerFrames(this.#host, handshake, frames),
       ended: () => socket.end(),
     };
   }
 
-  #end(socket: Socket, reason: string): void {
-    this.#logDisconnect(socket, reason);
+  #end(socket: Socket, reason: Closing, isLoggedOnce = false): void {
+    if (reason !== REPORTED) this.#logDisconnect(socket, reason, isLoggedOnce);
     socket.removeAllListeners("data");
     // Flush pending writes, but only until a timeout.
     this.#flushAndClose(socket);
@@ -416,7 +412,9 @@ export class Listener implements ResponseMemory {
     socket.destroySoon();
   }
 
-  #logDisconnect({ remoteAddress, remotePort }: Socket, reason: string): void {
-    this.#log(`${remoteAddress}:${remotePort} was disconnected. ${reason}`);
+  #logDisconnect(socket: Socket, reason: string, isLoggedOnce = false): void {
+    const { remoteAddress, remotePort } = socket;
+    const cause = isLoggedOnce ? `${remoteAddress} ${reason}` : undefined;
+    this.#log(`${remoteAddress}:${remotePort} was disconnected. ${reason}`, cause);
   }
 }

@@ -16,12 +16,14 @@ import { scramClientOf } from "../security/users.ts";
 /** Callbacks for an outgoing connection to a broker. */
 interface PeerConnectionUser {
   /** The handshake succeeded, and messages may be sent. */
-  accepted(peer: Release): void;
+  accepted(peer: Release, acknowledges: boolean): void;
   frame(frame: Uint8Array): void;
   /** Called before `accepted` or `rejected`, and only for a broker that has authenticated. */
   described?(cluster: ClusterDescription): void;
   /** One side rejected the other during the handshake. The socket closes afterwards. */
   rejected(reason: string): void;
+  /** Another broker than `Handshake.to` has responded, and no other callback is called. */
+  misdirected?(responder: number): void;
 }
 
 /** Connects to a broker as another broker or as an admin client. */
@@ -42,14 +44,18 @@ export function connectToBroker(
   };
   const onResponse = (frame: Uint8Array): void => {
     const response = Object(readJsonPeerFrame(frame)) as Partial<HandshakeResponse>;
-    const { refusal, scram: serverToken = "" } = response;
+    const { refusal, scram: serverToken = "", id } = response;
     const isAuthentic = scram === null || (hasProved && scram.verifyServer(serverToken));
+    if (isAuthentic && typeof id === "number" && id !== handshake.to) {
+      user.misdirected?.(id);
+      return void socket.destroy();
+    }
     const cluster = isAuthentic ? readDescription(response.cluster) : null;
     if (cluster !== null) user.described?.(cluster);
     if (refusal !== null) return reject(refusal ?? "The server is not a Chronik broker.");
     if (isAuthentic) {
       isAccepted = true;
-      return user.accepted(releaseIn(response));
+      return user.accepted(releaseIn(response), response.acknowledges === true);
     }
     if (hasProved || serverToken === "")
       return reject("Mutual authentication failed: the broker does not have the same users.");
@@ -61,13 +67,15 @@ export function connectToBroker(
   };
   // A "close" event follows every error.
   socket.on("error", (error: NodeJS.ErrnoException) => {
-    const isConnected = error.syscall !== "connect";
+    // Node.js combines the errors of a host's several addresses.
+    const isConnected = error.syscall !== "connect" && !(error instanceof AggregateError);
     if (tls !== null && isConnected && !isAccepted) user.rejected(`TLS: ${socketProblem(error)}.`);
   });
   socket.on("data", (chunk: Uint8Array) => {
     const split = splitter.push(chunk);
     if (!split.ok) return void socket.destroy();
     for (const frame of split.frames) {
+      if (socket.destroyed) return;
       if (isAccepted) user.frame(frame);
       else onResponse(frame);
     }

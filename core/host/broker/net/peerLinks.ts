@@ -2,8 +2,10 @@ import type { Socket } from "node:net";
 import { encodePeerMessageParts } from "../../../broker/index.ts";
 import type { PeerMessage } from "../../../broker/index.ts";
 import { hostAndPort } from "./address.ts";
-import { tooOld } from "./handshake.ts";
+import { CHECK_ADDRESS, tooOld } from "./handshake.ts";
 import type { ClusterDescription, Handshake, Release } from "./handshake.ts";
+import { wasClosedByPeer } from "./link.ts";
+import type { Outage } from "./link.ts";
 import { Links } from "./links.ts";
 import { connectToBroker } from "./peerConnection.ts";
 import type { PeerReleases } from "./peerReleases.ts";
@@ -20,6 +22,10 @@ export interface LinksHost {
   /** See `HandshakeReceiver.metadataVersion`. */
   metadataVersion(): number;
   readonly releases: PeerReleases;
+  /** See `silenceLimitMs`. */
+  readonly silenceLimitMs: number;
+  /** Logs that a peer has become unreachable. */
+  unreachable(text: string): void;
 }
 
 /** Outgoing connections to the other brokers. Incoming ones are handled by `Listener`. */
@@ -30,9 +36,11 @@ export class PeerLinks extends Links<PeerMessage> {
 
   constructor(host: LinksHost) {
     super({
+      silenceLimitMs: host.silenceLimitMs,
       addressOf: (peer) => host.addressOf(peer),
       connect: (peer, address, accepted) => this.#connect(peer, address, accepted),
       encode: encodePeerMessageParts,
+      lost: (outage) => this.#describe(outage).forEach((text) => host.unreachable(text)),
     });
     this.#host = host;
   }
@@ -46,21 +54,37 @@ export class PeerLinks extends Links<PeerMessage> {
     super.send(to, message);
   }
 
-  #connect(peer: number, address: string, accepted: () => void): Socket {
+  /** The peers that do not respond, as complete sentences. */
+  unreachable(): string[] {
+    return this.outages().flatMap((outage) => this.#describe(outage));
+  }
+
+  /** A rejection has its own, more specific text. */
+  #describe({ peer, address, reason }: Outage): string[] {
+    const isRejected = this.#host.releases.rejectionOf(peer, "outbound") !== null;
+    return isRejected ? [] : [`n${peer} at ${address} is unreachable: ${reason}.`];
+  }
+
+  #connect(peer: number, address: string, accepted: (acknowledges: boolean) => void): Socket {
     const host = this.#host;
+    const handshake = { ...host.handshake(), to: peer, acknowledge: true };
     let isAdopted = false;
-    const socket = connectToBroker(hostAndPort(address), host.handshake(), host.credentials(), {
+    const socket = connectToBroker(hostAndPort(address), handshake, host.credentials(), {
       described: (cluster) => (isAdopted = host.described(peer, cluster)),
-      accepted: (release) => {
+      accepted: (release, acknowledges) => {
         const rejection = tooOld(peer, release, host.metadataVersion());
         host.releases.met(peer, "outbound", release.release, rejection);
         if (rejection !== null) return void socket.destroy();
         this.#accepted.set(peer, { socket, release });
-        accepted();
+        accepted(acknowledges);
       },
       rejected: (reason) => {
-        if (isAdopted || isUnresolved(socket.errored)) return;
+        if (isAdopted || isUnresolved(socket.errored) || wasClosedByPeer(socket)) return;
         host.releases.rejected(peer, "outbound", `n${peer} rejected this broker. ${reason}`);
+      },
+      misdirected: (responder) => {
+        const reason = `${address}, the address of n${peer}, leads to n${responder}. ${CHECK_ADDRESS}`;
+        host.releases.rejected(peer, "outbound", reason);
       },
       frame: () => {},
     });

@@ -77,6 +77,8 @@ test("a broker of 0.6.0 gets no more messages once the metadata version has rise
     described: () => false,
     metadataVersion: () => version,
     releases,
+    silenceLimitMs: 3_000,
+    unreachable: () => {},
   });
   onTestFinished(() => (links.close(), void server.close()));
   links.send(2, MESSAGE);
