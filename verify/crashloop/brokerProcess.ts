@@ -1,5 +1,5 @@
 /**
- * `brokerProcess.ts ID ADDRESSES FOLDER`: a broker whose parent process can inject disk faults. Sends the
+ * `brokerProcess.ts ID PEER-ADDRESSES ADDRESS FOLDER`: a broker whose parent process can inject disk faults. Sends the
  * parent a message when it is ready.
  */
 import * as nodeFiles from "node:fs/promises";
@@ -41,11 +41,13 @@ const files: FileSystem = {
   ...nodeFiles,
   open: async (...args) => withFaults(await nodeFiles.open(...args)),
 };
-const [id, addresses = "", folder = ""] = process.argv.slice(2);
+const [id, addresses = "", address = "", folder = ""] = process.argv.slice(2);
 const log = (): void => {};
 const broker = await runBroker({
   id: Number(id),
   addresses: addresses.split(","),
+  listenAt: [address],
+  advertised: address,
   folder,
   files,
   log,

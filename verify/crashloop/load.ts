@@ -4,6 +4,8 @@ import { createTopics } from "../../core/host/client/createTopics.ts";
 import { openTopicWriter } from "../../core/host/client/topicWriter.ts";
 import type { TopicWriter } from "../../core/host/client/topicWriter.ts";
 import type { ReplicationMode } from "../../core/metadata/topicOptions.ts";
+import { compareReplicas, probe } from "./replicas.ts";
+import type { Probe } from "./replicas.ts";
 
 const TOPIC = "orders";
 const PARTITIONS = 6;
@@ -22,12 +24,15 @@ const decoder = new TextDecoder();
 /** Producers that send records continuously and track which ones were acknowledged. */
 export class Load {
   readonly #cluster: Cluster;
+  /** A client of its own, because a broker responds to the requests of one connection in order. */
+  readonly #prober: Cluster;
   readonly #acknowledged = new Set<string>();
   readonly #state = { isStopping: false };
   #sending: readonly Promise<void>[] = [];
 
   private constructor(brokers: readonly string[]) {
     this.#cluster = new Cluster(brokers);
+    this.#prober = new Cluster(brokers);
   }
 
   static async start(brokers: readonly string[], mode: ReplicationMode): Promise<Load> {
@@ -52,17 +57,29 @@ export class Load {
     }
   }
 
+  probe(): Promise<readonly Probe[]> {
+    return probe(this.#prober, TOPIC);
+  }
+
   /**
-   * Stops producing and returns the number of acknowledged records and those that were lost. Throws on a gap
-   * in offsets.
+   * Stops producing, and returns the number of acknowledged records. Throws if one was lost, on a gap in offsets,
+   * and if the replicas differ before the probes.
    */
-  async stop(): Promise<{ readonly acknowledged: number; readonly lost: readonly string[] }> {
+  async check(probes: readonly Probe[]): Promise<number> {
     this.#state.isStopping = true;
     await Promise.all(this.#sending);
+    await compareReplicas(this.#prober, probes);
     const found = await this.#readAll();
-    this.#cluster.close();
     const lost = [...this.#acknowledged].filter((value) => !found.has(value));
-    return { acknowledged: this.#acknowledged.size, lost };
+    if (lost.length > 0)
+      throw new Error(`${lost.length} acknowledged records were lost, such as "${lost[0]}".`);
+    return this.#acknowledged.size;
+  }
+
+  close(): void {
+    this.#state.isStopping = true;
+    this.#cluster.close();
+    this.#prober.close();
   }
 
   async #produce(number: number): Promise<void> {

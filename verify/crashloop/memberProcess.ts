@@ -7,7 +7,8 @@ import type { Command } from "../member/registers.ts";
 export type Order =
   | { readonly kind: "command"; readonly command: Command }
   | { readonly kind: "addMember" | "removeMember" | "transferLeadership"; readonly address: string }
-  | { readonly kind: "state" };
+  | { readonly kind: "state" }
+  | { readonly kind: "read" };
 
 export type Outcome =
   | { readonly value: unknown }
@@ -25,6 +26,7 @@ const node = await replicate(registers, {
 
 function execute(order: Order): Promise<unknown> {
   if (order.kind === "state") return node.read(() => registers.state);
+  if (order.kind === "read") return node.read(() => null, { timeoutMs: 2_000 });
   if (order.kind !== "command") return node[order.kind](order.address, { timeoutMs: 3_000 });
   const { command } = order;
   // Some clients give up so soon that their commands are still on the way.

@@ -1,20 +1,26 @@
-/** Five processes of `replicate()` under concurrent clients, with kills, pauses, joins and removals. */
+/** Five processes of `replicate()` under concurrent clients, with kills, pauses, joins, removals and faulty connections. */
 import { fork } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ReplicateOptions } from "../../core/host/replicate.ts";
 import { KeyHistory } from "../../core/sim/checkers/linearizability.ts";
 import type { KeyRequest, KeyResult } from "../../core/sim/checkers/linearizability.ts";
+import { pick, splitChance } from "../../core/sim/world/chance.ts";
+import type { Chance } from "../../core/sim/world/chance.ts";
 import type { State } from "../member/registers.ts";
 import { compile } from "../processes/compile.ts";
 import type { Order, Outcome } from "./memberProcess.ts";
+import { FaultyNetwork } from "./network.ts";
 
 const MEMBER_COUNT = 5;
 const CLIENT_COUNT = 10;
 /** The checker's work grows with the history of one key, so the clients move on to the next. */
 const OPERATIONS_PER_KEY = 100;
+/** The time between two faults of the network. */
+const CALM_MS = 1_000;
 const DIED: Outcome = { code: "STOPPED", message: "The process was killed.", mayTakeEffect: true };
 
 const anyOf = <Item>(items: readonly Item[]): Item => items[randomInt(items.length)]!;
@@ -28,8 +34,8 @@ class MemberProcess {
   readonly #waiting = new Map<number, (outcome: Outcome) => void>();
   #lastId = 0;
 
-  constructor(program: string, options: { readonly address: string; readonly directory: string }) {
-    this.address = options.address;
+  constructor(program: string, options: ReplicateOptions) {
+    this.address = `${options.address}`;
     this.#args = [program, JSON.stringify(options)];
   }
 
@@ -63,19 +69,24 @@ class MemberProcess {
 }
 
 /** Resolves with a summary, or rejects with the first violation. */
-export async function torment(seconds: number, port: number): Promise<string> {
+export async function torment(seconds: number, port: number, seed: number): Promise<string> {
   const program = await compile(new URL("memberProcess.ts", import.meta.url));
+  const network = await FaultyNetwork.open(MEMBER_COUNT, port, seed);
+  const founders = network.proxied;
   let directoryCount = 0;
   const create = (address: string, cluster: object): MemberProcess => {
     const directory = join(program.folder, `data-${directoryCount++}`);
-    return new MemberProcess(program.path, { address, directory, ...cluster });
+    const endpoints = { [address]: network.direct[founders.indexOf(address)]! };
+    return new MemberProcess(program.path, { address, directory, endpoints, ...cluster });
   };
-  const founders = Array.from({ length: MEMBER_COUNT }, (_, at) => `127.0.0.1:${port + at}`);
   const members = founders.map((address) => create(address, { founders }));
   const history = new KeyHistory();
   const counts = { kills: 0, pauses: 0, replacements: 0, transfers: 0 };
   const endMs = performance.now() + 1_000 * seconds;
-  const isOver = (): boolean => performance.now() > endMs || history.misfit !== null;
+  let hasEnded = false;
+  const isOver = (): boolean => hasEnded || performance.now() > endMs || history.misfit !== null;
+  /** Pending while the cluster recovers from a fault of the network, because a restart would replace its connections. */
+  let recovered: Promise<unknown> = Promise.resolve();
 
   async function runClient(client: number): Promise<void> {
     while (!isOver()) {
@@ -106,20 +117,23 @@ export async function torment(seconds: number, port: number): Promise<string> {
     throw new Error(`${JSON.stringify(order)} did not finish within a minute.`);
   }
 
-  const faults: Record<keyof typeof counts, (member: MemberProcess) => Promise<unknown>> = {
-    async kills(member) {
+  const faults: Record<
+    keyof typeof counts,
+    (member: MemberProcess, chance: Chance) => Promise<unknown>
+  > = {
+    async kills(member, chance) {
       await member.kill();
-      await sleep(randomInt(2_000));
+      await sleep(chance.below(2_000));
       await member.start();
     },
-    async pauses({ child }) {
+    async pauses({ child }, chance) {
       child!.kill("SIGSTOP");
-      await sleep(randomInt(3_000));
+      await sleep(chance.below(3_000));
       child!.kill("SIGCONT");
     },
-    async replacements(member) {
+    async replacements(member, chance) {
       const { address } = member;
-      if (randomInt(2) === 0) await member.kill();
+      if (chance.below(2) === 0) await member.kill();
       await insist({ kind: "removeMember", address }, member);
       await member.kill();
       const contact = anyOf(members.filter((each) => !each.isBusy));
@@ -135,13 +149,28 @@ export async function torment(seconds: number, port: number): Promise<string> {
 
   /** Three of these run at once, so the cluster sometimes loses its quorum. */
   async function runFaults(kinds: readonly (keyof typeof counts)[]): Promise<void> {
-    for (await sleep(randomInt(2_000)); !isOver(); await sleep(randomInt(2_000))) {
-      const member = anyOf(members.filter(({ isBusy }) => !isBusy));
-      const kind = anyOf(kinds);
+    const chance = splitChance(seed, kinds.join(), 0, 0);
+    for (await sleep(chance.below(2_000)); !isOver(); await sleep(chance.below(2_000))) {
+      await recovered;
+      const member = pick(
+        chance,
+        members.filter(({ isBusy }) => !isBusy),
+      );
+      const kind = pick(chance, kinds);
       member.isBusy = true;
-      await faults[kind](member);
+      await faults[kind](member, chance);
       member.isBusy = false;
       counts[kind]++;
+    }
+  }
+
+  /** A read needs the member's links to and from the leader, and the leader's to a majority. */
+  async function runNetworkFaults(): Promise<void> {
+    while (!isOver()) {
+      await network.strike();
+      recovered = network.recovery(() => Promise.all(members.map(serves)));
+      await recovered;
+      await sleep(CALM_MS);
     }
   }
 
@@ -149,6 +178,7 @@ export async function torment(seconds: number, port: number): Promise<string> {
     await Promise.all(members.map((member) => member.start()));
     await Promise.all([
       ...Array.from({ length: CLIENT_COUNT }, (_, client) => runClient(client)),
+      runNetworkFaults(),
       runFaults(["replacements"]),
       runFaults(["kills", "pauses"]),
       runFaults(["kills", "pauses", "transfers"]),
@@ -159,11 +189,18 @@ export async function torment(seconds: number, port: number): Promise<string> {
     const applied = checkStates(history, await Promise.all(members.map(stateOf)));
     const faultCounts = Object.entries(counts).map(([kind, count]) => `${count} ${kind}`);
     const unknown = history.operations.filter(({ isAbandoned }) => isAbandoned).length;
-    return `${history.operations.length} operations (${unknown} with an unknown outcome) are linearizable after ${faultCounts.join(", ")}. Each of ${applied} commands was applied once.`;
+    return `${history.operations.length} operations (${unknown} with an unknown outcome) are linearizable after ${faultCounts.join(", ")}. Each of ${applied} commands was applied once, with ${network.summary}.`;
   } finally {
+    hasEnded = true;
     await Promise.all(members.map((member) => member.kill()));
+    await network.close();
     program.remove();
   }
+}
+
+async function serves(member: MemberProcess): Promise<void> {
+  const outcome = await member.ask({ kind: "read" });
+  if (!("value" in outcome)) throw new Error(`${member.address}: ${outcome.message}`);
 }
 
 async function stateOf(member: MemberProcess): Promise<State> {

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { runBroker } from "../../core/host/broker/runBroker.ts";
 import type { RunningBroker } from "../../core/host/broker/runBroker.ts";
 import { LossyFiles } from "../../core/host/broker/testing/lossyFiles.ts";
+import type { Chance } from "../../core/sim/world/chance.ts";
 import type { Rounds } from "./rounds.ts";
 
 /** Elections take a fifth of their usual time, to fit in more rounds. */
@@ -14,13 +15,15 @@ const CONFIG = {
 };
 const LOAD_MS_MAX = 300;
 
-const below = (n: number): number => Math.floor(Math.random() * n);
-
 /**
  * Runs in-process brokers and powers them off, usually all at once. A power loss preserves synced data and
  * part of any write in progress.
  */
-export async function powerLosses(addresses: readonly string[], folder: string): Promise<Rounds> {
+export async function powerLosses(
+  addresses: readonly string[],
+  folder: string,
+  { below }: Chance,
+): Promise<Rounds> {
   const machines = addresses.map((_, at) => {
     const files = new LossyFiles(join(folder, `n${at + 1}`), below);
     return { id: at + 1, files, running: null as RunningBroker | null };

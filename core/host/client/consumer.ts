@@ -202,7 +202,7 @@ const CONTROL_BIT = 0x20;
  * Returns the records starting at offset `from`, and the next offset to fetch. The last batch may be
  * incomplete.
  */
-function decodeRecords(
+export function decodeRecords(
   bytes: Uint8Array,
   from: number,
   partition: string,
