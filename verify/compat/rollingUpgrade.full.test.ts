@@ -1,204 +1,237 @@
-import { spawn } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import * as fc from "fast-check";
-import { afterAll, expect, onTestFailed, onTestFinished, test } from "vitest";
+import {
+  afterEach,
+  beforeEach,
+  describe,
+  expect,
+  onTestFailed,
+  onTestFinished,
+  test,
+} from "vitest";
 import { nodeId } from "../../core/base/ids.ts";
 import { scaled } from "../../core/base/testScale.contract.ts";
 import { utf8Decode } from "../../core/base/utf8.ts";
-import { sendAdminRequest } from "../../core/host/client/adminClient.ts";
+import * as member from "../../core/host/replicate.ts";
 import { runCommand } from "../../core/host/testing/runCommand.ts";
 import { testPort } from "../../core/host/testing/testPorts.ts";
 import * as metadata from "../../core/metadata/index.ts";
-import { mayPropose } from "../../core/metadata/metadataVersion.ts";
+import { mayPropose, withMetadataVersion } from "../../core/metadata/metadataVersion.ts";
 import { longLog } from "../../core/metadata/testing/anyLog.ts";
 import { RELEASE as NEW } from "../../core/sim/run/release.ts";
-import type { AdminCommand } from "../../core/wire/index.ts";
 import { bundled } from "../../scripts/build/testBundle.ts";
-import { builtRelease } from "./releaseBuild.ts";
+import { bundledRelease, importRelease, PREVIOUS_RELEASE as OLD } from "./releaseBuild.ts";
+import { FOUNDERS, UpgradeBrokers, WAIT } from "./upgradeBrokers.ts";
 import { UpgradeClients } from "./upgradeClients.ts";
 
-const OLD = "0.6.0";
-const OLD_DIST = await builtRelease(OLD);
-const PROGRAMS: Record<string, string> = {
-  [OLD]: join(OLD_DIST, "host", "chronik.js"),
+/** The only release with metadata version 1 that can join later ones. */
+const OLDEST = "0.6.0";
+const PROGRAMS = {
+  [OLDEST]: await bundledRelease(OLDEST),
+  [OLD]: await bundledRelease(OLD),
   [NEW]: await bundled(),
 };
 const PORT = testPort("rollingUpgrade");
-const IDS = [1, 2, 3];
 const MODES = ["isr", "raft"];
-const WAIT = { interval: 100 };
 
-const folder = mkdtempSync(join(tmpdir(), "chronik-upgrade-"));
-const brokers = new Map<number, { readonly child: ChildProcess; release: string; log: string }>();
+describe("while clients write and read, three brokers", () => {
+  let brokers: UpgradeBrokers;
+  let clients: UpgradeClients;
 
-afterAll(async () => {
-  for (const id of brokers.keys()) await stop(id, "SIGKILL");
-  rmSync(folder, { recursive: true });
-});
+  beforeEach(() => {
+    brokers = new UpgradeBrokers(PROGRAMS, PORT);
+    const places = MODES.flatMap((topic) => [0, 1, 2].map((partition) => ({ topic, partition })));
+    clients = new UpgradeClients(brokers.addresses, places);
+    onTestFailed(() => console.error(brokers.logs));
+  });
 
-const addressOf = (id: number): string => `127.0.0.1:${PORT + id}`;
-const logOf = (id: number): string => brokers.get(id)!.log;
-const isRunning = (id: number): boolean => {
-  const { exitCode, signalCode } = brokers.get(id)!.child;
-  return exitCode === null && signalCode === null;
-};
+  afterEach(async () => {
+    await clients.stop();
+    await brokers.remove();
+  });
 
-function start(id: number, release: string): void {
-  const cluster = [...new Set([...IDS, id])].map(addressOf).join();
-  const own = ["--id", id, "--data", join(folder, `n${id}`), "--metrics-port", PORT + 10 + id];
-  const args = [PROGRAMS[release], "broker", "--cluster", cluster, ...own].map(String);
-  const broker = { child: spawn(process.execPath, args), release, log: "" };
-  for (const stream of [broker.child.stdout, broker.child.stderr]) {
-    stream.on("data", (data) => (broker.log += String(data)));
+  async function startAll(release: string): Promise<void> {
+    for (const id of FOUNDERS) brokers.start(id, release);
+    await brokers.settle();
+    for (const mode of MODES) {
+      const config = `replication.mode=${mode},min.insync.replicas=2`;
+      const args = ["topics", "create", mode, "--partitions", "3", "--config", config];
+      expect(await runCommand(brokers.addressOf(1), args)).toMatchObject({ code: 0 });
+    }
+    await clients.start();
+    await clients.expectProgress(`all brokers run ${release}`);
   }
-  brokers.set(id, broker);
-}
-
-async function stop(id: number, signal: NodeJS.Signals): Promise<void> {
-  if (!isRunning(id)) return;
-  const { child } = brokers.get(id)!;
-  child.kill(signal);
-  await once(child, "close");
-}
-
-async function healthz(id: number): Promise<string> {
-  const response = await fetch(`http://127.0.0.1:${PORT + 10 + id}/healthz`).catch(() => null);
-  return response === null ? "no response" : `${response.status} ${await response.text()}`;
-}
-
-async function factsOf(id: number, command: AdminCommand): Promise<Record<string, unknown>> {
-  const facts = (await sendAdminRequest([addressOf(id)], command))?.result?.facts ?? [];
-  return Object.fromEntries(facts.map(({ name, value }) => [name, value]));
-}
-
-const statusOf = (id: number): Promise<Record<string, unknown>> =>
-  factsOf(id, { kind: "clusterStatus" });
-
-async function controllerRelease(): Promise<string | undefined> {
-  const { controller } = await statusOf(1);
-  return brokers.get(Number(String(controller).slice(1)))?.release;
-}
-
-/** Waits until all brokers are healthy, and have computed the same metadata. */
-async function settle(): Promise<void> {
-  for (const id of IDS) {
-    await expect.poll(() => healthz(id), WAIT).toMatch(/^200/);
-    await expect.poll(() => factsOf(id, { kind: "health" }), WAIT).toEqual({ health: "healthy" });
-  }
-  const hashCount = async (): Promise<number> =>
-    new Set((await Promise.all(IDS.map(statusOf))).map((facts) => facts["metadata hash"])).size;
-  await expect.poll(hashCount, WAIT).toBe(1);
-}
-
-async function move(topic: string, ids: readonly number[]): Promise<void> {
-  const command = { kind: "reassign", topic, partition: 0, replicas: ids.map(nodeId) } as const;
-  expect(await sendAdminRequest(IDS.map(addressOf), command)).toMatchObject({ errorCode: 0 });
-  const replicas = async (): Promise<unknown> => {
-    const info = { kind: "partitionInfo", topic, partition: 0 } as const;
-    const { result } = (await sendAdminRequest([addressOf(1)], info))!;
-    return result?.rows.map(([node, , isInSync, , moving]) => [node, isInSync, moving]);
-  };
-  await expect.poll(replicas, WAIT).toEqual(ids.map((id) => [`n${id}`, "yes", ""]));
-}
-
-test(`three brokers are upgraded from ${OLD} one at a time, while clients write and read`, async () => {
-  onTestFailed(() => console.error([...brokers.keys()].map(logOf).join("\n")));
-  for (const id of IDS) start(id, OLD);
-  await settle();
-  for (const mode of MODES) {
-    const options = [
-      "--partitions",
-      "3",
-      "--config",
-      `replication.mode=${mode},min.insync.replicas=2`,
-    ];
-    const created = await runCommand(addressOf(1), ["topics", "create", mode, ...options]);
-    expect(created).toMatchObject({ code: 0 });
-  }
-  const places = MODES.flatMap((topic) => [0, 1, 2].map((partition) => ({ topic, partition })));
-  const clients = new UpgradeClients(IDS.map(addressOf), places);
-  onTestFinished(() => clients.stop());
-  await clients.start();
-  await clients.expectProgress(`all brokers run ${OLD}`);
 
   async function restart(id: number, release: string, signal: NodeJS.Signals): Promise<void> {
-    await stop(id, signal);
+    await brokers.stop(id, signal);
     await clients.expectProgress(`n${id} is down`);
-    start(id, release);
-    await settle();
+    brokers.start(id, release);
+    await brokers.settle();
     await clients.expectProgress(`n${id} runs ${release}`);
   }
 
   /** Each replica that leaves is copied again, and each leader hands over. */
   async function moveThrough(...targets: readonly (readonly number[])[]): Promise<void> {
     for (const target of targets) {
-      await Promise.all(MODES.map((topic) => move(topic, target)));
+      await Promise.all(MODES.map((topic) => brokers.move(topic, target)));
       await clients.expectProgress(`a partition has moved to ${target.join()}`);
     }
   }
 
-  await restart(1, NEW, "SIGTERM");
-  expect(await controllerRelease()).toBe(OLD);
-  await moveThrough([2, 3], [1, 3], [1, 2], [1, 2, 3]);
+  async function expectStatus(
+    id: number,
+    version: number,
+    ...releases: readonly string[]
+  ): Promise<void> {
+    await expect
+      .poll(() => brokers.statusOf(id), WAIT)
+      .toMatchObject({
+        "metadata version": version,
+        releases: releases.map((release, at) => `n${at + 1} ${release}`).join(", "),
+      });
+  }
 
-  await restart(2, NEW, "SIGTERM");
-  await restart(3, OLD, "SIGKILL");
-  expect(await controllerRelease()).toBe(NEW);
-  await moveThrough([1, 2], [3, 2], [3, 1], [3, 1, 2]);
-  expect(await statusOf(1)).toMatchObject({
-    "metadata version": 1,
-    releases: `n1 ${NEW}, n2 ${NEW}, n3 ${OLD}`,
+  /** Moves partitions under a controller of each release, and takes n2 back. Only n2 is left to upgrade. */
+  async function upgradeAllButOne(old: string, version: number): Promise<void> {
+    await startAll(old);
+    await restart(1, NEW, "SIGTERM");
+    expect(await brokers.controllerRelease()).toBe(old);
+    await moveThrough([2, 3], [1, 3], [1, 2], [1, 2, 3]);
+
+    await restart(2, NEW, "SIGTERM");
+    await restart(3, old, "SIGKILL");
+    expect(await brokers.controllerRelease()).toBe(NEW);
+    await moveThrough([1, 2], [3, 2], [3, 1], [3, 1, 2]);
+    await expectStatus(1, version, NEW, NEW, old);
+
+    await restart(2, old, "SIGKILL");
+    await expectStatus(1, version, NEW, old, old);
+    await restart(3, NEW, "SIGTERM");
+  }
+
+  test(`are upgraded from ${OLD} one at a time, and all go back`, async () => {
+    await upgradeAllButOne(OLD, 2);
+    await restart(2, NEW, "SIGTERM");
+    for (const id of FOUNDERS) await expectStatus(id, 2, NEW, NEW, NEW);
+
+    brokers.start(4, OLD);
+    await expect.poll(() => brokers.logOf(4), WAIT).toContain("add-node");
+    await brokers.administer({ kind: "addNode", node: nodeId(4), address: brokers.addressOf(4) });
+    const all = [...FOUNDERS, 4];
+    await brokers.settle(all);
+    await moveThrough([4, 1, 2], [1, 2, 3]);
+    for (const id of all) await expect.poll(() => brokers.healthz(id), WAIT).toBe("200 ok");
+
+    await restart(1, OLD, "SIGKILL");
+    await restart(2, OLD, "SIGTERM");
+    await restart(3, OLD, "SIGTERM");
+    await expectStatus(1, 2, OLD, OLD, OLD, OLD);
+    await brokers.settle(all);
+    await clients.expectEachRecordOnce();
   });
 
-  await restart(2, OLD, "SIGKILL");
-  expect(await statusOf(1)).toMatchObject({ releases: `n1 ${NEW}, n2 ${OLD}, n3 ${OLD}` });
-  await restart(3, NEW, "SIGTERM");
+  test(`are upgraded from ${OLDEST} one at a time, and then reject that release`, async () => {
+    await upgradeAllButOne(OLDEST, 1);
 
-  // This broker is connected when the version rises, but does not hold it back, because it is not a member.
-  start(4, OLD);
-  await expect.poll(() => logOf(4), WAIT).toContain("add-node");
-  await restart(2, NEW, "SIGTERM");
-  for (const id of IDS) {
-    const status = { "metadata version": 2, releases: `n1 ${NEW}, n2 ${NEW}, n3 ${NEW}` };
-    await expect.poll(() => statusOf(id), WAIT).toMatchObject(status);
+    // This broker is connected when the version rises, but does not hold it back, because it is not a member.
+    brokers.start(4, OLDEST);
+    await expect.poll(() => brokers.logOf(4), WAIT).toContain("add-node");
+    await restart(2, NEW, "SIGTERM");
+    for (const id of FOUNDERS) await expectStatus(id, 2, NEW, NEW, NEW);
+    const tooOld = `n4 runs release ${OLDEST}, which is too old for this cluster's metadata version 2. Upgrade n4 to release ${NEW}.`;
+    await expect.poll(() => brokers.healthz(1), WAIT).toBe(`200 ok\n${tooOld}`);
+    expect(brokers.logOf(1).split(`WARN ${tooOld}`)).toHaveLength(2);
+    await expect.poll(() => brokers.logOf(4), WAIT).toContain(`n1 rejected this broker. ${tooOld}`);
+    expect(brokers.isRunning(4)).toBe(true);
+    await brokers.stop(4, "SIGKILL");
+
+    await brokers.stop(3, "SIGTERM");
+    await once(brokers.start(3, OLDEST), "close");
+    expect(brokers.logOf(3)).toMatch(/identity\.json has version 2, .* Upgrade the broker\./);
+    await restart(3, NEW, "SIGTERM");
+    await clients.expectEachRecordOnce();
+  });
+});
+
+test(`three nodes of replicate() are upgraded from ${OLD} one at a time, and all go back`, async () => {
+  const old = await importRelease<typeof member>(OLD, "host/replicate.js");
+  const folder = mkdtempSync(join(tmpdir(), "chronik-upgrade-"));
+  const founders = FOUNDERS.map((id) => PORT + id);
+  const nodes = new Map<
+    number,
+    member.ReplicatedNode<number> & { readonly list: () => number[] }
+  >();
+  onTestFinished(async () => {
+    await Promise.all([...nodes.values()].map((node) => node.stop()));
+    rmSync(folder, { recursive: true });
+  });
+
+  async function start(address: number, { replicate }: typeof member): Promise<void> {
+    let list: number[] = [];
+    const machine = {
+      apply: (command: number) => list.push(command),
+      snapshot: () => list,
+      restore: (state: number[]) => void (list = state),
+    };
+    const directory = join(folder, `${address}`);
+    const node = await replicate(machine, { directory, address, founders, snapshotEntries: 10 });
+    nodes.set(address, { ...node, list: () => [...list] });
   }
-  const tooOld = `n4 runs release ${OLD}, which is too old for this cluster's metadata version 2. Upgrade n4 to release ${NEW}.`;
-  await expect.poll(() => healthz(1), WAIT).toBe(`200 ok\n${tooOld}`);
-  expect(logOf(1).split(`WARN ${tooOld}`)).toHaveLength(2);
-  await expect.poll(() => logOf(4), WAIT).toContain(`n1 rejected this broker. ${tooOld}`);
-  expect(isRunning(4)).toBe(true);
-  await stop(4, "SIGKILL");
 
-  await stop(3, "SIGTERM");
-  start(3, OLD);
-  await once(brokers.get(3)!.child, "close");
-  expect(logOf(3)).toMatch(/identity\.json has version 2, .* Upgrade the broker\./);
-  await restart(3, NEW, "SIGTERM");
-  await clients.expectEachRecordOnce();
+  const written: number[] = [];
+  const patient = { timeoutMs: 60_000 };
+  async function writeAndRead(): Promise<void> {
+    for (const node of nodes.values()) {
+      const commands = Array.from({ length: 50 }, (_, at) => written.length + at);
+      await Promise.all(commands.map((command) => node.propose(command, patient)));
+      written.push(...commands);
+    }
+    for (const node of nodes.values()) expect(await node.read(node.list, patient)).toEqual(written);
+  }
+
+  await Promise.all(founders.map((address) => start(address, old)));
+  await writeAndRead();
+  for (const release of [member, old]) {
+    for (const address of founders) {
+      const { applied } = nodes.get(address)!.status();
+      await nodes.get(address)!.stop();
+      nodes.delete(address);
+      // The node then needs a snapshot, which mostly comes from the other release.
+      const isCompacted = (): boolean =>
+        [...nodes.values()].every((node) => node.status().firstIndex > applied + 10);
+      while (!isCompacted()) await writeAndRead();
+      await start(address, release);
+      await writeAndRead();
+    }
+  }
 });
 
-test(`in version 1, every command has the effect, the hash and the snapshot that it has in ${OLD}`, async () => {
-  const url = pathToFileURL(join(OLD_DIST, "metadata", "index.js")).href;
-  const old = (await import(/* @vite-ignore */ url)) as typeof metadata;
-  fc.assert(
-    fc.property(longLog, (log) => {
-      const commands = log.filter((command) => mayPropose(metadata.EMPTY_METADATA, command));
-      const [ours, theirs] = [metadata, old].map((release) => {
-        let state = release.EMPTY_METADATA;
-        return commands.map((command) => {
-          const decoded = release.decodeCommand(metadata.encodeCommand(command));
-          if (!decoded.ok) return decoded;
-          ({ state } = release.applyCommand(state, decoded.command));
-          return `${release.metadataHash(state)} ${utf8Decode(release.encodeMetadata(state))}`;
+test.each([
+  { old: OLDEST, version: 1 },
+  { old: OLD, version: 2 },
+])(
+  "in version $version, every command has the effect, the hash and the snapshot that it has in $old",
+  async ({ old, version }) => {
+    const releases = [metadata, await importRelease<typeof metadata>(old, "metadata/index.js")];
+    const cluster = withMetadataVersion(metadata.EMPTY_METADATA, version);
+    fc.assert(
+      fc.property(longLog, (log) => {
+        const commands = log.filter((command) => mayPropose(cluster, command));
+        const [ours, theirs] = releases.map((release) => {
+          let state = withMetadataVersion(release.EMPTY_METADATA, version);
+          return commands.map((command) => {
+            const decoded = release.decodeCommand(metadata.encodeCommand(command));
+            if (!decoded.ok) return decoded;
+            ({ state } = release.applyCommand(state, decoded.command));
+            return `${release.metadataHash(state)} ${utf8Decode(release.encodeMetadata(state))}`;
+          });
         });
-      });
-      expect(ours).toEqual(theirs);
-    }),
-    { numRuns: scaled(300) },
-  );
-});
+        expect(ours).toEqual(theirs);
+      }),
+      { numRuns: scaled(300) },
+    );
+  },
+);
