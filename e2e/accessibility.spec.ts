@@ -2,6 +2,7 @@ import { AxeBuilder } from "@axe-core/playwright";
 import type { Page } from "@playwright/test";
 import { expect, test, type Cluster } from "./cluster.ts";
 import { openMenu, runInPalette, settled } from "./input.ts";
+import { IS_EXHAUSTIVE } from "./sweeps.ts";
 
 // Running every axe rule on every element is slow.
 test.describe.configure({ timeout: 180_000 });
@@ -9,12 +10,13 @@ test.describe.configure({ timeout: 180_000 });
 const COLOR_RULES = ["color-contrast", "link-in-text-block"];
 const DESKTOP = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
-
-for (const [name, colorScheme, viewport] of [
+const LOOKS = [
   ["light", "light", DESKTOP],
   ["dark", "dark", DESKTOP],
   ["phone", "light", PHONE],
-] as const) {
+] as const;
+
+for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(0, 1)) {
   const open = async (cluster: Cluster, page: Page, address = "?seed=1042"): Promise<void> => {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize(viewport);

@@ -1,26 +1,25 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import type { Page } from "@playwright/test";
 import { expect, test } from "./cluster.ts";
-import { COURSE, FIRST_VISIT, navigate, pressButton } from "./course.ts";
+import { COURSE, FIRST_VISIT, navigate, PLAYED, pressButton } from "./course.ts";
 import { auditLesson, SCREENS } from "./lessonAudit.ts";
 import type { LessonScreen } from "./lessonAudit.ts";
+import { IS_EXHAUSTIVE } from "./sweeps.ts";
 import { translate } from "./translator.ts";
 
 const QUICK = "make-two-nodes-disagree";
-/** True in `npm run test:full` and `npm run e2e`. */
-const IS_EVERY_SCREEN = (process.env["CHRONIK_TEST_SCALE"] ?? "full") === "full";
 
 type ScreenName = keyof typeof SCREENS;
 
 /** A lesson is played once per layout, on the first screen. The window is resized for the others. */
-const PLAYS: readonly (readonly [ScreenName, ...ScreenName[]])[] = IS_EVERY_SCREEN
+const PLAYS: readonly (readonly [ScreenName, ...ScreenName[]])[] = IS_EXHAUSTIVE
   ? [["phone", "laptop", "desktop"], ["embed"], ["projector"]]
   : [["desktop"]];
 
 // Frames are cheap while time is frozen, and every key press waits for one.
 test.use({ reducedMotion: "reduce", viewport: SCREENS.phone, framesPerSecond: 30 });
 
-test("the tests below cover every lesson of the index", async ({ page }) => {
+test("the index lists exactly the lessons of the course", async ({ page }) => {
   await page.goto("/?lessons");
   const links = page.locator('a[href^="?lesson="]:not([href*="&"])');
   const listed = async (): Promise<string[]> => {
@@ -31,7 +30,7 @@ test("the tests below cover every lesson of the index", async ({ page }) => {
   await expect.poll(listed).toEqual(COURSE.toSorted());
 });
 
-for (const name of [FIRST_VISIT, ...COURSE]) {
+for (const name of new Set([...PLAYED, QUICK])) {
   test(
     `${name} draws what its text names, fits the screen, and plays by keyboard`,
     { tag: name === QUICK ? "@quick" : [] },
@@ -52,7 +51,7 @@ for (const name of [FIRST_VISIT, ...COURSE]) {
   );
 }
 
-for (const name of [FIRST_VISIT, ...COURSE.slice(0, 3)]) {
+for (const name of PLAYED.slice(0, IS_EXHAUSTIVE ? 4 : 2)) {
   test(`${name} plays to its exercise while it is translated`, async ({ cluster: { page } }) => {
     await translate(page);
     await stopTime(page);

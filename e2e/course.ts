@@ -1,9 +1,28 @@
 import { expect } from "@playwright/test";
 import type { Locator, Page } from "@playwright/test";
 // oxlint-disable-next-line no-restricted-imports -- each lesson has its own tests, which are declared before a page opens.
-export { LESSON_NAMES as COURSE } from "../src/lessons/lessons.ts";
+import { LESSON_NAMES } from "../src/lessons/lessons.ts";
+import { IS_EXHAUSTIVE } from "./sweeps.ts";
 
+export const COURSE: readonly string[] = LESSON_NAMES;
 export const FIRST_VISIT = "first-visit";
+
+export const LESSON_OF_SCENE = {
+  cluster: "two-ask-at-once",
+  log: "copies-are-not-enough",
+  ready: "the-ready-loop",
+  disk: "half-a-write",
+  partition: "the-high-watermark",
+  transaction: "transactions",
+  group: "rebalances",
+  history: "linearizability",
+} as const;
+
+/** The lessons to play. One per scene is enough, because `src/lessons/lessons.slow.test.ts` plays them all without a browser. */
+export const PLAYED: readonly string[] = [
+  FIRST_VISIT,
+  ...(IS_EXHAUSTIVE ? COURSE : Object.values(LESSON_OF_SCENE)),
+];
 
 /** Loads the page only once, and then navigates as the Back button does. */
 export async function navigate(page: Page, address: string): Promise<void> {

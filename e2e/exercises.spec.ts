@@ -1,6 +1,6 @@
 import type { Page } from "@playwright/test";
 import { expect, test } from "./cluster.ts";
-import { COURSE, FIRST_VISIT, navigate, tabAndEnter } from "./course.ts";
+import { navigate, PLAYED, tabAndEnter } from "./course.ts";
 import { runInPalette, walkMenuTo } from "./input.ts";
 import { SCREENS } from "./lessonAudit.ts";
 import { translate } from "./translator.ts";
@@ -14,12 +14,11 @@ test.use({
 
 /** The lessons of a test share one page, because loading it costs as much as an exercise. */
 const LESSONS_PER_TEST = 7;
-const LESSONS = [FIRST_VISIT, ...COURSE];
 /** The simulated time that a solution may need after its last action. */
 const PATIENCE_S = 8;
 
-for (let first = 0; first < LESSONS.length; first += LESSONS_PER_TEST) {
-  const names = LESSONS.slice(first, first + LESSONS_PER_TEST);
+for (let first = 0; first < PLAYED.length; first += LESSONS_PER_TEST) {
+  const names = PLAYED.slice(first, first + LESSONS_PER_TEST);
   test(`the exercises from ${names[0]} to ${names.at(-1)} can be solved by keyboard on a ${first === 0 ? "translated " : ""}phone`, async ({
     cluster: { page },
   }) => {

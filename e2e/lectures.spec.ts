@@ -2,6 +2,7 @@ import type { Page } from "@playwright/test";
 import { expect, test } from "./cluster.ts";
 import { auditText, scrollingElements } from "./lessonAudit.ts";
 import { replayedHash } from "./runningBrokers.ts";
+import { IS_EXHAUSTIVE } from "./sweeps.ts";
 
 // A commit line would cross the labels while it slides.
 test.use({ viewport: { width: 1280, height: 720 }, contextOptions: { reducedMotion: "reduce" } });
@@ -25,10 +26,13 @@ async function press(page: Page, key: string, times = 1): Promise<void> {
 const VERDICT =
   /would|differs|must reach|not committed|rejected|refused|replaced|granted|voted for/i;
 
-for (const [lecture, stepCounts] of [
+/** The first has both the ring and the table, and `src/lessons/lectures` tests every chapter without a browser. */
+const LECTURES = [
   ["Lecture 1", { election: 6, replication: 8, safety: 6 }],
   ["Lecture 2", { membership: 9, compaction: 5, clients: 6 }],
-] as const) {
+] as const;
+
+for (const [lecture, stepCounts] of IS_EXHAUSTIVE ? LECTURES : LECTURES.slice(0, 1)) {
   test(`presents ${lecture} with Page Down and Page Up alone`, async ({ cluster, page }) => {
     test.slow();
     const places = Object.entries(stepCounts).flatMap(([chapter, length]) =>

@@ -1,6 +1,7 @@
 import type { Page } from "@playwright/test";
 import { expect, test } from "./cluster.ts";
 import { auditText, scrollingElements } from "./lessonAudit.ts";
+import { IS_EXHAUSTIVE } from "./sweeps.ts";
 
 test.use({ viewport: { width: 1280, height: 720 }, contextOptions: { reducedMotion: "reduce" } });
 
@@ -114,7 +115,8 @@ for (const viewport of [
       const forward = page.locator(".stage-forward");
       const whole = { ratio: 1 };
       const chapters = ["election", "replication", "safety", "membership", "compaction", "clients"];
-      for (const chapter of chapters) {
+      // The first two show the ring and the table.
+      for (const chapter of IS_EXHAUSTIVE ? chapters : chapters.slice(0, 2)) {
         await open(page, chapter, "5");
         await forward.tap();
         await expect(page).toHaveURL(/step=5-result/);

@@ -1,6 +1,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import type { Locator, Page } from "@playwright/test";
 import { expect, test } from "./cluster.ts";
+import { IS_EXHAUSTIVE } from "./sweeps.ts";
 import { translate } from "./translator.ts";
 
 const EXERCISE = "/?workshop=up-to-date-check";
@@ -40,7 +41,7 @@ const LOOKS = [
 
 /** Checks the page as it is in each look, because reaching a result costs more than checking it. */
 async function expectAccessible(page: Page): Promise<void> {
-  for (const [colorScheme, viewport] of LOOKS) {
+  for (const [colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(-1)) {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize(viewport);
     await expect(page.locator(".app.phone")).toHaveCount(viewport.width < 500 ? 1 : 0);

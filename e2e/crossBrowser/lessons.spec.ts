@@ -1,17 +1,7 @@
+import { LESSON_OF_SCENE } from "../course.ts";
 import { auditLesson, SCREENS } from "../lessonAudit.ts";
 import { expect, test } from "./tab.ts";
 import type { Tab } from "./tab.ts";
-
-const LESSON_OF_SCENE = {
-  cluster: "two-ask-at-once",
-  log: "copies-are-not-enough",
-  ready: "the-ready-loop",
-  disk: "half-a-write",
-  partition: "the-high-watermark",
-  transaction: "transactions",
-  group: "rebalances",
-  history: "linearizability",
-} as const;
 
 const VERDICT = /^(Correct|Not quite)$/;
 
