@@ -1,101 +1,18 @@
 /** Runs `chronik raft` as a process, on small programs that misbehave. */
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
-import { transform } from "sucrase";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { STARTERS } from "../../core/host/program/init.ts";
 import type { Report } from "../../core/host/program/report.ts";
-import { bundled } from "../../scripts/build/testBundle.ts";
 import { root } from "../../scripts/install.mjs";
-import { type Edit, writeSolution } from "./course/solution.ts";
+import { expectClean, linesOf, project, raft, start, WAIT } from "./command.contract.ts";
 
-const home = mkdtempSync(join(tmpdir(), "chronik-command-"));
-const PROGRAM = await bundled();
 const NODE = [process.execPath, "node.mjs"];
-const WAIT = { timeout: 100_000, interval: 100 };
-
-beforeAll(() => {
-  const solution = readFileSync(join(root, "core/workshop/exercises/raftSolution.ts"), "utf8");
-  const { code } = transform(solution, { transforms: ["typescript"] });
-  writeFileSync(join(home, "raftSolution.mjs"), code);
-});
-afterAll(() => rmSync(home, { recursive: true }));
-
-/** Creates a folder with a correct Raft, in which `change` runs before a step's `lines` are written. */
-function project(change = ""): string {
-  const folder = mkdtempSync(join(home, "project-"));
-  mkdirSync(join(folder, "tmp"));
-  writeFileSync(
-    join(folder, "node.mjs"),
-    `import { spawn } from "node:child_process";
-    import { appendFileSync, closeSync, readSync, writeSync } from "node:fs";
-    import { step as handle } from "../raftSolution.mjs";
-    const hang = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
-    const buffer = Buffer.alloc(65536);
-    appendFileSync("pids", process.pid + "\\n");
-    for (let count; (count = readSync(0, buffer)) > 0; ) {
-      const input = JSON.parse(buffer.toString("utf8", 0, count));
-      const { step, body } = input;
-      const line = (body, dest = "host") => JSON.stringify({ src: input.dest, dest, body }) + "\\n";
-      let lines = handle(input).map((output) => line(output.body, output.dest)).join("");
-      ${change};
-      writeSync(1, lines);
-    }`,
-  );
-  return folder;
-}
-
-function start(cwd: string, ...args: string[]) {
-  const bin = join(cwd, "bin");
-  const env = { ...process.env, TMPDIR: join(cwd, "tmp"), ...(existsSync(bin) && { PATH: bin }) };
-  const child = spawn(process.execPath, [PROGRAM, "raft", ...args], { cwd, env });
-  const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, "exit")]);
-  return {
-    child,
-    ended: ended.then(([out, err, [code, signal]]) => ({ out, err, code: code ?? signal })),
-  };
-}
-
-async function raft(folder: string, ...args: string[]) {
-  const result = await start(folder, ...args).ended;
-  await expectClean(folder);
-  return result;
-}
 
 const check = (folder: string, ...options: string[]) =>
   raft(folder, "check", "--runs=3", ...options, "--", ...NODE);
 const report = async (folder: string, ...options: string[]) =>
   JSON.parse((await check(folder, "--json", ...options)).out) as Report;
-const linesOf = (folder: string, name: string): string[] =>
-  existsSync(join(folder, name)) ? readFileSync(join(folder, name), "utf8").trim().split("\n") : [];
-
-/** An orphan remains a zombie in a container without an init process. */
-function isRunning(pid: string): boolean {
-  if (process.platform !== "linux") return spawnSync("kill", ["-0", pid]).status === 0;
-  try {
-    return !readFileSync(`/proc/${pid}/stat`, "utf8").includes(") Z ");
-  } catch {
-    return false;
-  }
-}
-
-const expectClean = (folder: string): Promise<void> =>
-  vi.waitFor(() => {
-    expect(linesOf(folder, "pids").filter(isRunning)).toEqual([]);
-    expect(readdirSync(join(folder, "tmp"))).toEqual([]);
-  }, WAIT);
 
 describe.concurrent("a program that cannot be checked", () => {
   test.each([
@@ -393,115 +310,4 @@ test("the help and the manual list every starter", async () => {
     expect(existsSync(join(root, "core/starters", language, starter.edit))).toBe(true);
     for (const cell of Object.values(starter)) expect(manual).toContain(`\`${cell}\``);
   }
-});
-
-describe("--course mit", () => {
-  const withGo = test.skipIf(spawnSync("go", ["version"]).status !== 0);
-
-  async function checkCourse(year: 2017 | 2020 | 2025, edits: readonly Edit[], ...args: string[]) {
-    const folder = project();
-    writeSolution(join(folder, "my läb"), year, edits);
-    const files = () => readdirSync(join(folder, "my läb"), { recursive: true });
-    const before = files();
-    const { out, code } = await raft(folder, "check", "--course=mit", "--json", ...args);
-    expect(files()).toEqual(before);
-    return { code, ...(JSON.parse(out) as Report) };
-  }
-
-  withGo.each([
-    [2017, "my läb/src/raft", "replication"],
-    [2020, "my läb/src", "persistence"],
-    [2025, "my läb", "snapshots"],
-  ] as const)("a correct solution of %i in %s passes %s", async (year, folder, stage) => {
-    const { code, verdict, error, unchecked, reached } = await checkCourse(
-      year,
-      [],
-      "--runs=15",
-      `--stage=${stage}`,
-      folder,
-    );
-    expect([code, verdict, error]).toEqual([0, null, null]);
-    expect(reached!.forcedElections).toBeGreaterThan(0);
-    if (stage === "snapshots") expect(reached!.snapshots).toBeGreaterThan(0);
-    else expect(unchecked).toEqual([]);
-  });
-
-  const LEADS = 'rf.role, rf.leader = "leader", rf.host.ID';
-  withGo.each<[string, Edit, RegExp]>([
-    ["Election Safety", [" && rf.currentTerm == args.Term", ""], /both became leader/],
-    [
-      "The program does not crash",
-      [LEADS, "_ = rf.log[9]"],
-      /raft.go:\d+: panic: .*index out of range/,
-    ],
-    ["The program does not deadlock", [LEADS, "rf.mu.Lock()"], /blocked at .*raft.go:\d+ \(Lock\)/],
-    [
-      "Committed entries are applied in order",
-      ["p.sent++", "p.sent = 1"],
-      /delivered index 1, but the service expected index 2/,
-    ],
-  ])("finds a violation of: %s", async (rule, edit, text) => {
-    const { verdict } = await checkCourse(
-      2025,
-      [edit],
-      "--runs=500",
-      `--stage=${rule.includes("applied") ? "replication" : "election"}`,
-    );
-    expect(verdict).toMatchObject({ rule, text: expect.stringMatching(text) });
-  });
-
-  withGo("sees the state of a leader that sleeps with its mutex locked", async () => {
-    const sleep = "time.Sleep(rf.host.HeartbeatInterval)";
-    const { verdict, reached } = await checkCourse(
-      2025,
-      [[sleep, `rf.mu.Lock(); ${sleep}; rf.mu.Unlock()`]],
-      "--runs=1",
-    );
-    expect(verdict).toBeNull();
-    expect(reached!.elections).toBeGreaterThan(0);
-  });
-
-  withGo("suggests an earlier stage for an unfinished lab", async () => {
-    const { verdict } = await checkCourse(2025, [["go p.forward(applyCh)", ""]], "--runs=1");
-    expect(verdict!.notes).toContainEqual(expect.stringContaining("--stage election"));
-  });
-
-  withGo.each<[readonly Edit[], string, RegExp]>([
-    [
-      [[LEADS, "oops()"]],
-      "election",
-      /does not compile:\n {2}my läb\/src\/raft\/raft.go:\d+:\d+: undefined: oops\nIf "go build" accepts.*$/,
-    ],
-    [[["CommandId", "Slot"]], "election", /ApplyMsg must have/],
-    [
-      [
-        [
-          "func Make(",
-          "type Own struct{}\nfunc Make(p []*labrpc.ClientEnd, me int, _ *Own, c chan ApplyMsg) *Peer { return lab(p, me, MakePersister(), c) }\nfunc lab(",
-        ],
-      ],
-      "election",
-      /Persister must have/,
-    ],
-    [[], "snapshots", /has no method Snapshot/],
-  ])("exits with 2 for %j at the stage %s", async (edits, stage, message) => {
-    expect(await checkCourse(2020, edits, `--stage=${stage}`)).toMatchObject({
-      code: 2,
-      error: expect.stringMatching(message),
-    });
-  });
-
-  test.each([
-    ["gofmt", "command not found"],
-    ["go", "go1.22.5 is too old"],
-  ])("explains a PATH with only an old %s", async (name, message) => {
-    const folder = project();
-    writeSolution(folder, 2025, []);
-    mkdirSync(join(folder, "bin"));
-    writeFileSync(join(folder, "bin", name), "#!/bin/sh\necho go1.22.5", { mode: 0o755 });
-    expect(await raft(folder, "check", "--course=mit")).toMatchObject({
-      code: 2,
-      err: expect.stringContaining(message),
-    });
-  });
 });
