@@ -42,10 +42,6 @@ export class PartitionGroup {
   /** Null in the Workshop drafts of earlier releases. */
   readonly reads: GroupReads | null;
   metadata: PartitionMetadata;
-  /** True while the group is in the run queue. */
-  isQueued = false;
-  /** True while the group has an open Ready and is in the waiting list. */
-  isWaiting = false;
   /** The number of remaining ticks during which this node campaigns whenever the group has no leader. */
   campaignTicks = 0;
   /** Null unless the group is quiescent. */
@@ -120,6 +116,14 @@ export class PartitionGroup {
     }
     const { snapshotSegmentsEnd: end, logStartOffset, flushedEndOffset } = log;
     if (end <= logStartOffset && end < flushedEndOffset) this.snapshots.take();
+  }
+
+  /** Uses up one of the `campaignTicks`. */
+  campaignAgain(): void {
+    const { lead, role } = this.raft;
+    this.campaignTicks = lead === NO_NODE ? this.campaignTicks - 1 : 0;
+    // The other members may not have created the group yet when the first vote requests arrived.
+    if (lead === NO_NODE && role !== "candidate") this.loop.timeOut();
   }
 
   /** The new leader, or null if it has not changed since the last call. */

@@ -5,6 +5,7 @@ import { ErrorCode } from "../../wire/index.ts";
 import type { PeerMessage } from "../io.ts";
 import { produceResult, TestCluster } from "../testing/testCluster.ts";
 import { TICK_US } from "../testing/testEnvironment.ts";
+import { reasonToRun } from "./quiescence.ts";
 
 const ELECTION_US = 10 * TICK_US;
 const PARTITIONS = [...Array(30).keys()];
@@ -182,6 +183,7 @@ test("a follower that is heard but behind keeps its leader from quiescing", () =
   cluster.onOutput = () => expect(groupOf(cluster, 1).stoppedTimers).toBeNull();
   cluster.run(5 * ELECTION_US);
   expect(groupOf(cluster, 3).state.log.logEndOffset).toBe(0);
+  expect(reasonToRun(groupOf(cluster, 1))).toBe("memberBehind");
 });
 
 test("a broker hands over its quiescent groups without waiting for a timeout", () => {

@@ -1,10 +1,10 @@
 import { NO_INDEX, NO_NODE } from "../../base/ids.ts";
-import type { NodeId } from "../../base/ids.ts";
+import type { Index, NodeId } from "../../base/ids.ts";
 import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
 import { majorityOf } from "../../metadata/majority.ts";
 import { metadataVersionOf } from "../../metadata/metadataVersion.ts";
 import { message } from "../../raft/index.ts";
-import type { Message, ProgressStatus } from "../../raft/index.ts";
+import type { ProgressStatus } from "../../raft/index.ts";
 import type { QuiescentGroup } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import { nodeOfMember } from "../consensus/memberId.ts";
@@ -57,20 +57,13 @@ export class Quiescence {
     this.#now++;
   }
 
-  /** Call before any input reaches the group's Raft node. */
+  /** Restarts the timers if they are stopped, and otherwise keeps them running for another election timeout. */
   resume(group: PartitionGroup): void {
     const { stoppedTimers: stopped, loop } = group;
     group.activeAtTick = this.#now;
     if (stopped === null) return;
     group.stoppedTimers = null;
     if (!loop.isManual) loop.resume(this.#now - this.#lastContact(stopped));
-  }
-
-  /** Resumes the group for a peer's message, or returns false if that only responds to an earlier heartbeat. */
-  admits(group: PartitionGroup, { type }: Message): boolean {
-    if (type === "MsgHeartbeatResp") return group.stoppedTimers === null;
-    this.resume(group);
-    return true;
   }
 
   responded(node: NodeId): void {
@@ -98,20 +91,12 @@ export class Quiescence {
 
   #quiesceLeader(group: PartitionGroup): void {
     if (this.#now < this.#deadlineAfter(group.activeAtTick) || !this.#sendsHeartbeats) return;
-    const { raft, leadership, memberSnapshots } = group;
-    if (!group.isReadable || !leadership.areMembersCurrent || memberSnapshots.isCopying) return;
-    if (!isSettled(group)) return;
-    const { id, term, commit, progress, leadTransferee } = raft.status();
-    const isCurrent = ({ state, match }: ProgressStatus): boolean =>
-      state === "replicate" && match === commit;
+    if (reasonToRun(group) !== null) return;
+    const { id, term, commit, progress } = group.raft.status();
     const others = progress.filter((member) => member.id !== id);
-    // Only active members count, so that one that is down cannot keep the group busy.
-    const active = others.filter(({ recentActive }) => recentActive);
-    const hasQuorum = 1 + active.length >= majorityOf(progress.length);
-    if (!hasQuorum || !active.every(isCurrent) || leadTransferee !== NO_NODE) return;
     const listed = others.map((member): [NodeId, QuiescentGroup] => [
       nodeOfMember(member.id),
-      { group: group.group, term, commit: isCurrent(member) ? commit : NO_INDEX },
+      { group: group.group, term, commit: isUpToDate(member, commit) ? commit : NO_INDEX },
     ]);
     this.#stopTimers(group, new Map(listed));
   }
@@ -152,6 +137,33 @@ export class Quiescence {
   #deadlineAfter(tick: number): number {
     return tick + this.#parts.config.electionTicks - 1;
   }
+}
+
+type ReasonToRun =
+  | "notLeading"
+  | "changingMembers"
+  | "copying"
+  | "unsettled"
+  | "noQuorum"
+  | "memberBehind"
+  | "transferring";
+
+/** Why a member must not quiesce its group, however long it has had no input; null if it may. */
+export function reasonToRun(group: PartitionGroup): ReasonToRun | null {
+  if (!group.isReadable) return "notLeading";
+  if (!group.leadership.areMembersCurrent) return "changingMembers";
+  if (group.memberSnapshots.isCopying) return "copying";
+  if (!isSettled(group)) return "unsettled";
+  const { id, commit, progress, leadTransferee } = group.raft.status();
+  // Only active members count, so that one that is down cannot keep the group busy.
+  const active = progress.filter((member) => member.id !== id && member.recentActive);
+  if (1 + active.length < majorityOf(progress.length)) return "noQuorum";
+  if (!active.every((member) => isUpToDate(member, commit))) return "memberBehind";
+  return leadTransferee === NO_NODE ? null : "transferring";
+}
+
+function isUpToDate({ state, match }: ProgressStatus, commit: Index): boolean {
+  return state === "replicate" && match === commit;
 }
 
 /** Whether the member has applied its whole log, and has nothing to write or send. */

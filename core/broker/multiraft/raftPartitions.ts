@@ -37,6 +37,7 @@ import type { SegmentReader } from "../segments/segmentReader.ts";
 import type { RaftStore } from "../storage/raftStore.ts";
 import { replicationTimeoutUs } from "../timeouts.ts";
 import { EntryObserver } from "./entryObserver.ts";
+import { GroupScheduler } from "./groupScheduler.ts";
 import { generationOfMember, memberId, nodeOfMember } from "../consensus/memberId.ts";
 import { queryLastRecord } from "./lastRecord.ts";
 import { isObsolete } from "./membershipPlan.ts";
@@ -56,8 +57,6 @@ export type { RaftProposal } from "./partitionState.ts";
 const SEGMENTS_KEPT = 4;
 /** Snapshots are this much rarer during a copy, so that the member finds the entries that follow its own. */
 const COPY_INTERVAL_FACTOR = 16;
-/** More groups would queue messages for longer than an election timeout, and so never stop holding elections. */
-export const RUNNING_GROUPS_PER_TICK = 1_000;
 
 interface RaftPartitionsParts {
   readonly config: BrokerConfig;
@@ -95,13 +94,10 @@ export class RaftPartitions {
   /** Null if events are disabled. */
   readonly #observer: EntryObserver | null;
   readonly #quiescence: Quiescence;
+  readonly #scheduler: GroupScheduler;
   readonly #groups = new Map<PartitionKey, PartitionGroup>();
   readonly #byNumber = new Map<number, PartitionGroup>();
   readonly #leaders = new Map<PartitionKey, CurrentLeader>();
-  /** Groups to run. */
-  #queue: PartitionGroup[] = [];
-  /** Groups with an open Ready. */
-  #waiting: PartitionGroup[] = [];
   /** Groups that are reading segments for a member's snapshot. */
   readonly #copying = new Set<PartitionGroup>();
   /** Groups that are writing a piece, each with the request to respond to. */
@@ -113,7 +109,6 @@ export class RaftPartitions {
   /** Added replicas that wait until the files of their predecessors on this node are gone. */
   readonly #delayed = new Map<PartitionKey, readonly [PartitionMetadata, ReplicaLog]>();
   #nodes: ClusterMetadata["nodes"] | null = null;
-  #ticksToSkip = 0;
 
   constructor(parts: RaftPartitionsParts) {
     const { config, generation, metadata, store } = parts;
@@ -128,6 +123,14 @@ export class RaftPartitions {
     );
     this.#observer = parts.out.wantsEvents ? new EntryObserver(parts.out) : null;
     this.#quiescence = new Quiescence(parts);
+    this.#scheduler = new GroupScheduler(this.#quiescence, {
+      beforeTimers: (group) => this.#maintain(group),
+      afterTimers: (group) => {
+        if (group.isReadable) this.#lead(group);
+        if (group.raft.hasReady()) this.#touched(group);
+      },
+      run: (group) => this.#run(group),
+    });
     this.#self = memberId(config.id, generation);
     this.#unassigned = new Set([...store.groups].filter((group) => group > 0));
     this.#isReachable = (to) => {
@@ -161,10 +164,14 @@ export class RaftPartitions {
   /** Returns a group for an input that bypasses this class, and queues it to run afterward. */
   wake(key: PartitionKey): PartitionGroup | undefined {
     const group = this.#groups.get(key);
-    if (group === undefined) return undefined;
+    if (group !== undefined) this.#wake(group);
+    return group;
+  }
+
+  /** Call before any input reaches the group's Raft node. */
+  #wake(group: PartitionGroup): void {
     this.#quiescence.resume(group);
     this.#touched(group);
-    return group;
   }
 
   // Metadata changes
@@ -174,6 +181,7 @@ export class RaftPartitions {
     const key = partitionKey(metadata.topic, metadata.partition);
     const known = this.#groups.get(key);
     if (known?.group === metadata.group) {
+      // This is no input to Raft, so the group need not run before its next tick.
       this.#quiescence.resume(known);
       known.metadata = metadata;
       known.leadership.areMembersCurrent = false;
@@ -215,8 +223,7 @@ export class RaftPartitions {
     this.#unreported.delete(group);
     this.#copying.delete(group);
     this.#receiving.delete(group);
-    if (group.isQueued) this.#queue = this.#queue.filter((one) => one !== group);
-    if (group.isWaiting) this.#waiting = this.#waiting.filter((one) => one !== group);
+    this.#scheduler.remove(group);
     this.#parts.store.drop(group.group, group.snapshots);
     this.#parts.onProgress(key);
   }
@@ -308,42 +315,24 @@ export class RaftPartitions {
   tick(): void {
     this.#updateFromMetadata();
     for (const replica of this.#delayed.values()) this.changed(...replica);
-    if (this.skipsTick) this.#ticksToSkip--;
-    else this.#tickGroups();
+    if (this.#scheduler.tick(this.#groups))
+      for (const group of this.#unreported) this.#report(group);
     this.#takeOverdueSnapshots();
     this.copies.tick();
   }
 
   /** Whether the groups sit out the next tick, because too many of them were running at their last one. */
   get skipsTick(): boolean {
-    return this.#ticksToSkip > 0;
+    return this.#scheduler.ticksToSkip > 0;
   }
 
-  #tickGroups(): void {
+  #maintain(group: PartitionGroup): void {
     const { config, clock, wal } = this.#parts;
-    let runningCount = 0;
-    for (const group of this.#groups.values()) {
-      if (!this.#quiescence.isDue(group)) continue;
-      const { loop, raft } = group;
-      group.snapshots.tick();
-      group.memberSnapshots.tick(replicationTimeoutUs(config) / config.tickUs);
-      group.releaseSegments();
-      group.reads?.run();
-      if (wal.isOnReserve && !group.isRestoring) group.state.copy?.backOff(clock.nowUs);
-      this.#quiescence.update(group);
-      if (group.stoppedTimers === null && !loop.isManual) {
-        loop.tick();
-        runningCount++;
-        if (group.campaignTicks > 0) this.#campaignAgain(group);
-      }
-      if (group.isReadable) this.#lead(group);
-      if (raft.hasReady()) this.#touched(group);
-    }
-    this.#quiescence.completeTick(this.#groups);
-    // Brokers of the previous release would not stretch their timeouts to match.
-    if (runningCount > RUNNING_GROUPS_PER_TICK && this.#quiescence.isEnabled)
-      this.#ticksToSkip = Math.ceil(runningCount / RUNNING_GROUPS_PER_TICK) - 1;
-    for (const group of this.#unreported) this.#report(group);
+    group.snapshots.tick();
+    group.memberSnapshots.tick(replicationTimeoutUs(config) / config.tickUs);
+    group.releaseSegments();
+    group.reads?.run();
+    if (wal.isOnReserve && !group.isRestoring) group.state.copy?.backOff(clock.nowUs);
   }
 
   #lead(group: PartitionGroup): void {
@@ -354,7 +343,7 @@ export class RaftPartitions {
       this.#unreported.add(group);
     if (leadership.areMembersCurrent) return;
     const command = leadership.changeMembers(metadata(), group.metadata, clock.nowUs, config);
-    if (!leadership.areMembersCurrent) this.#quiescence.resume(group);
+    if (!leadership.areMembersCurrent) this.#wake(group);
     if (command !== null) this.#propose(group, command);
     this.#unreported.add(group);
   }
@@ -376,7 +365,10 @@ export class RaftPartitions {
     if (this.#parts.wal.isOnReserve && !this.#fitsReserve(group, peerMessage.message)) return;
     const isApplying = group.state.appliedIndex < group.raft.commit;
     const message = group.memberSnapshots.received(peerMessage.message, isApplying);
-    if (message === null || !this.#quiescence.admits(group, message)) return;
+    if (message === null) return;
+    // The responses to a leader's own heartbeats must neither keep it running nor resume it.
+    if (message.type !== "MsgHeartbeatResp") this.#wake(group);
+    else if (group.stoppedTimers !== null) return;
     const isSame = sender === from && message.to === id;
     group.loop.step(isSame ? message : { ...message, from: sender, to: id });
     group.reads?.messageHandled(message);
@@ -398,7 +390,7 @@ export class RaftPartitions {
   heartbeatsResponded(from: NodeId, { rejectedGroups }: GroupHeartbeatResponse): void {
     for (const number of rejectedGroups) {
       const group = this.#byNumber.get(number);
-      if (group !== undefined) this.wake(group.key);
+      if (group !== undefined) this.#wake(group);
     }
     this.#quiescence.responded(from);
   }
@@ -462,9 +454,8 @@ export class RaftPartitions {
   transferLeadership(isSelected: (of: PartitionMetadata) => boolean = () => true): void {
     for (const group of this.#groups.values()) {
       if (group.raft.role !== "leader" || !isSelected(group.metadata)) continue;
-      this.#quiescence.resume(group);
+      this.#wake(group);
       group.loop.transferLeadership();
-      this.#touched(group);
     }
   }
 
@@ -472,7 +463,7 @@ export class RaftPartitions {
   diskCompleted(): void {
     this.#acknowledgePieces();
     this.copies.run();
-    for (const group of this.#waiting) this.#touched(group);
+    for (const group of this.#scheduler.waiting) this.#touched(group);
     for (const group of this.#copying) {
       const { raft, memberSnapshots } = group;
       if (raft.role !== "leader") memberSnapshots.clear();
@@ -483,30 +474,25 @@ export class RaftPartitions {
 
   /** See `ReadyLoop.writeStarted`. */
   writeStarted(operation: number, lastSequence: number, sizeBytes: number): void {
-    for (const { loop } of this.#waiting) loop.writeStarted(operation, lastSequence, sizeBytes);
+    for (const { loop } of this.#scheduler.waiting)
+      loop.writeStarted(operation, lastSequence, sizeBytes);
   }
 
   /** Runs all queued groups until they have to wait for the disk. */
   run(): void {
-    let isAnyDone = false;
-    for (const group of this.#queue) {
-      group.isQueued = false;
-      const { appliedIndex } = group.state;
-      this.#observer?.willRun(group, this.#parts.wal.durableSequence);
-      group.loop.run();
-      this.#observer?.ran(group);
-      group.reads?.run();
-      if (group.memberSnapshots.isCopying) this.#copying.add(group);
-      if (group.state.appliedIndex > appliedIndex) this.#parts.onProgress(group.key);
-      const isWaiting = group.openReady !== null;
-      if (isWaiting && !group.isWaiting) this.#waiting.push(group);
-      if (!isWaiting && group.isWaiting) isAnyDone = true;
-      group.isWaiting = isWaiting;
-      this.#updateLeader(group);
-      if (this.#unreported.has(group)) this.#report(group);
-    }
-    this.#queue = [];
-    if (isAnyDone) this.#waiting = this.#waiting.filter(({ isWaiting }) => isWaiting);
+    this.#scheduler.run();
+  }
+
+  #run(group: PartitionGroup): void {
+    const { appliedIndex } = group.state;
+    this.#observer?.willRun(group, this.#parts.wal.durableSequence);
+    group.loop.run();
+    this.#observer?.ran(group);
+    group.reads?.run();
+    if (group.memberSnapshots.isCopying) this.#copying.add(group);
+    if (group.state.appliedIndex > appliedIndex) this.#parts.onProgress(group.key);
+    this.#updateLeader(group);
+    if (this.#unreported.has(group)) this.#report(group);
   }
 
   // Reads and writes
@@ -520,10 +506,9 @@ export class RaftPartitions {
     const group = this.#groups.get(key);
     if (group === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     if (this.#isBlockedByFullDisks(group)) return ErrorCode.KAFKA_STORAGE_ERROR;
-    this.#quiescence.resume(group);
+    this.#wake(group);
     const proposal = group.propose(records);
     if (typeof proposal !== "number") this.#observer?.proposed(group);
-    this.#touched(group);
     return proposal;
   }
 
@@ -541,9 +526,8 @@ export class RaftPartitions {
   expireProducers(key: PartitionKey, end: Offset): void {
     const group = this.#groups.get(key);
     if (group?.isReadable !== true || this.#parts.wal.isOnReserve) return;
-    this.#quiescence.resume(group);
+    this.#wake(group);
     group.loop.propose(expiryEntry(end));
-    this.#touched(group);
   }
 
   /** Whether this node leads the partition and knows all committed records. */
@@ -552,10 +536,7 @@ export class RaftPartitions {
   }
 
   #touched(group: PartitionGroup): void {
-    if (!group.isQueued) {
-      group.isQueued = true;
-      this.#queue.push(group);
-    }
+    this.#scheduler.queue.add(group);
     this.#updateLeader(group);
   }
 
@@ -580,13 +561,6 @@ export class RaftPartitions {
     const { propose, clock, config } = this.#parts;
     if (clock.nowUs - group.leadership.reportedAtUs < config.proposalRetryUs) return;
     if (propose(command)) group.leadership.reportedAtUs = clock.nowUs;
-  }
-
-  #campaignAgain(group: PartitionGroup): void {
-    const { lead, role } = group.raft;
-    group.campaignTicks = lead === NO_NODE ? group.campaignTicks - 1 : 0;
-    // The other members may not have created the group yet when the first vote requests arrived.
-    if (lead === NO_NODE && role !== "candidate") group.loop.timeOut();
   }
 
   #updateFromMetadata(): void {

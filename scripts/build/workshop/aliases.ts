@@ -54,7 +54,31 @@ export const ALIASES: readonly Alias[] = [
     dueReport(metadata: ClusterMetadata): ReportPartitionLeader | null {
       return this.leadership.dueReport(metadata, this.metadata);
     }
-    isReportDue(metadata: ClusterMetadata): boolean { return this.dueReport(metadata) !== null; }`,
+    isReportDue(metadata: ClusterMetadata): boolean { return this.dueReport(metadata) !== null; }
+    get isQueued(): boolean { return this.raft.hasReady(); }
+    set isQueued(_: boolean) {}
+    get isWaiting(): boolean { return this.openReady !== null; }
+    set isWaiting(_: boolean) {}`,
+  ],
+  [
+    "core/broker/multiraft/raftPartitions.ts",
+    'import { RUNNING_GROUPS_PER_TICK } from "./groupScheduler.ts";',
+  ],
+  [
+    "core/broker/multiraft/raftPartitions.ts#RaftPartitions",
+    `get #queue(): PartitionGroup[] { return [...this.#scheduler.queue]; }
+    get #waiting(): PartitionGroup[] { return [...this.#scheduler.waiting]; }
+    get #ticksToSkip(): number { return this.#scheduler.ticksToSkip; }
+    set #ticksToSkip(value: number) { this.#scheduler.ticksToSkip = value; }
+    #tickGroups(): void { this.#scheduler.tick(this.#groups); }
+    #campaignAgain(group: PartitionGroup): void { group.campaignAgain(); }`,
+  ],
+  [
+    "core/broker/multiraft/quiescence.ts#Quiescence",
+    `admits(group: PartitionGroup, { type }: { type: string }): boolean {
+      if (type !== "MsgHeartbeatResp") this.resume(group);
+      return group.stoppedTimers === null;
+    }`,
   ],
   [
     "core/broker/multiraft/partitionGroup.ts",

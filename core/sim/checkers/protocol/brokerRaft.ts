@@ -4,7 +4,7 @@ import { hasCheckQuorum } from "../../../broker/config.ts";
 import type { Broker, BrokerInput, BrokerOutput, PeerMessage } from "../../../broker/index.ts";
 import { generationOfMember, memberId, nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import { isObsolete } from "../../../broker/multiraft/membershipPlan.ts";
-import { RUNNING_GROUPS_PER_TICK } from "../../../broker/multiraft/raftPartitions.ts";
+import { RUNNING_GROUPS_PER_TICK } from "../../../broker/multiraft/groupScheduler.ts";
 import { throttledRate } from "../../../broker/replicas/throttle.ts";
 import { mayVoteAlone } from "../../../metadata/raftGroup.ts";
 import { maxElectionTicksOf } from "../../../raft/config.ts";
