@@ -26,7 +26,7 @@ function startRead() {
   };
   const out = new Outbox(false, 0);
   const context: object = { config: DEFAULT_BROKER_CONFIG, clock: { nowUs: 0 }, state, out };
-  const loop: object = { raft, takeReadStates: () => readStates.splice(0) };
+  const loop: object = { raft, assertAwake() {}, takeReadStates: () => readStates.splice(0) };
   const reads = new GroupReads(
     context as BrokerContext,
     loop as ReadyLoop,

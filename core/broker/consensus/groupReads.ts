@@ -52,6 +52,7 @@ export class GroupReads {
   }
 
   start(mode: ReadMode): void {
+    this.#loop.assertAwake();
     const { raft } = this.#loop;
     const { nowUs } = this.#context.clock;
     const number = (this.#last?.number ?? 0) + 1;

@@ -62,6 +62,8 @@ interface ReadyLoopParts {
   readonly maxMessageBytes?: number;
   /** Receives this group's events; null disables them. */
   readonly events: Outbox | null;
+  /** True while the group's timers are stopped, when no input may reach it. Default: never. */
+  readonly isQuiescent?: () => boolean;
 }
 
 /** The stages of every Ready. The stage after "persist" starts only once the write is durable. */
@@ -106,6 +108,7 @@ export class ReadyLoop {
   readonly #snapshotSends: SnapshotSends;
   readonly #events: Outbox | null;
   readonly #observer: RaftObserver | null;
+  readonly #isQuiescent: (() => boolean) | undefined;
 
   constructor(parts: ReadyLoopParts) {
     const { config, storage, clock, state, snapshots, peers } = parts;
@@ -156,6 +159,7 @@ export class ReadyLoop {
       events,
     );
     this.#events = events;
+    this.#isQuiescent = parts.isQuiescent;
   }
 
   /** Processes Readys until there are none left or one has to wait. */
@@ -321,6 +325,12 @@ export class ReadyLoop {
   // The following methods pass inputs to Raft. They change only in-memory state; `run` performs the resulting
   // I/O.
 
+  /** A quiescent group would handle the input without the ticks that it has missed, and never retry. */
+  assertAwake(): void {
+    if (this.#isQuiescent?.() === true)
+      assert(false, `Raft group ${this.storage.group} got an input while its timers were stopped`);
+  }
+
   tick(): void {
     this.#snapshotSends.tick();
     if (!this.#peers.canVote()) return;
@@ -339,6 +349,7 @@ export class ReadyLoop {
 
   /** Transfers leadership, by default to the most up-to-date active voter. */
   transferLeadership(to: NodeId | undefined = this.#bestSuccessor()): void {
+    this.assertAwake();
     if (to === undefined) return;
     this.raft.transferLeader(to);
     this.#observer?.after({ kind: "tick" });
@@ -357,6 +368,7 @@ export class ReadyLoop {
   }
 
   timeOut(): void {
+    this.assertAwake();
     if (!this.#peers.canVote()) return;
     this.#readControls();
     this.raft.campaign();
@@ -383,6 +395,7 @@ export class ReadyLoop {
   }
 
   step(message: Message): void {
+    this.assertAwake();
     if (!this.#peers.canVote() && needsVoter(message)) return;
     this.#observer?.before(message);
     this.#readCheckQuorum();
@@ -393,6 +406,7 @@ export class ReadyLoop {
 
   /** True means only that the command was proposed; it may never be committed. */
   propose(data: Uint8Array): boolean {
+    this.assertAwake();
     const result = this.raft.propose(data);
     this.#observer?.after({ kind: "propose" });
     return result === "ok";
@@ -408,6 +422,7 @@ export class ReadyLoop {
   }
 
   proposeConfChange(change: ConfChange): boolean {
+    this.assertAwake();
     const result = this.raft.proposeConfChange(change);
     this.#observer?.after({ kind: "propose" });
     return result === "ok";

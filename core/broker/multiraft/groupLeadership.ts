@@ -14,6 +14,7 @@ import type { ReadyLoop } from "../consensus/readyLoop.ts";
 import { transferRetryUs } from "../timeouts.ts";
 import { dueReport } from "./groupReport.ts";
 import { nextStep } from "./membershipPlan.ts";
+import type { MembershipStep } from "./membershipPlan.ts";
 import { VoterLag } from "./voterLag.ts";
 
 /**
@@ -65,36 +66,39 @@ export class GroupLeadership {
     return (lag.lagging ?? []).join() !== (of.lagging ?? []).join();
   }
 
-  /**
-   * Takes the next step that brings the group's members and leader in line with the metadata. Returns the
-   * command to propose if that step is one of the metadata log.
-   */
-  changeMembers(
+  /** The next step that brings the group's members and leader in line with the metadata. */
+  plan(metadata: ClusterMetadata, partition: PartitionMetadata): MembershipStep {
+    const step = nextStep({
+      metadata,
+      partition,
+      status: this.#loop.raft.status(),
+      recentCommit: this.#lag.recentCommit,
+      earlierVoters: this.#earlierVoters,
+      isProbed: this.#probedEpoch === partition.partitionEpoch,
+      isManual: this.#loop.isManual,
+    });
+    this.areMembersCurrent = step.kind === "none";
+    return step;
+  }
+
+  /** Takes a step of the `plan`. Returns the command to propose if that step is one of the metadata log. */
+  take(
+    step: MembershipStep,
     metadata: ClusterMetadata,
     partition: PartitionMetadata,
     nowUs: number,
     { tickUs, electionTicks, proposalRetryUs }: BrokerConfig,
   ): MetadataCommand | null {
     const loop = this.#loop;
-    const status = loop.raft.status();
-    const isProbed = this.#probedEpoch === partition.partitionEpoch;
-    const step = nextStep({
-      metadata,
-      partition,
-      status,
-      recentCommit: this.#lag.recentCommit,
-      earlierVoters: this.#earlierVoters,
-      isProbed,
-      isManual: loop.isManual,
-    });
-    this.areMembersCurrent = step.kind === "none";
     switch (step.kind) {
       case "change":
       case "probe": {
+        const isProbed = this.#probedEpoch === partition.partitionEpoch;
         // Stored runs depend on this pause between the steps that replace a disk.
         const isPaced = !isReassigning(partition) && !isProbed;
         if (isPaced && nowUs - this.#changedAtUs < proposalRetryUs) return null;
         this.#changedAtUs = nowUs;
+        const status = loop.raft.status();
         const changes =
           step.kind === "change"
             ? step.changes
@@ -109,7 +113,8 @@ export class GroupLeadership {
         // The successor cannot campaign until it has applied the last membership change.
         this.#transferAtUs ??= nowUs + tickUs / 2;
         // A broker that must not lead may have called another successor, and two would split the vote.
-        if (nowUs < this.#transferAtUs || status.leadTransferee !== NO_NODE) return null;
+        if (nowUs < this.#transferAtUs || loop.raft.status().leadTransferee !== NO_NODE)
+          return null;
         loop.transferLeadership(step.to[this.#transferCount++ % step.to.length]);
         this.#transferAtUs = nowUs + transferRetryUs({ tickUs, electionTicks });
         return null;

@@ -1,10 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { nodeId } from "../../base/ids.ts";
+import { nodeId, offset } from "../../base/ids.ts";
 import { isReassigning, partitionKey } from "../../metadata/index.ts";
+import { message as raftMessage } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { PeerMessage } from "../io.ts";
 import { produceResult, TestCluster } from "../testing/testCluster.ts";
 import { TICK_US } from "../testing/testEnvironment.ts";
+import type { PartitionGroup } from "./partitionGroup.ts";
 import { reasonToRun } from "./quiescence.ts";
 
 const ELECTION_US = 10 * TICK_US;
@@ -245,6 +247,45 @@ test("a quiescent group replaces a member whose disk was removed", () => {
   expect(groupOf(cluster, 1).loop.confState.voters).toContain(groupOf(cluster, 3).raft.id);
   expect(groupOf(cluster, 3).state.log.logEndOffset).toBe(1);
   expectQuiescence(cluster);
+});
+
+test("a quiescent leader resumes before it changes its group, but not if nothing is to change", () => {
+  const cluster = quiescentCluster();
+  const group = groupOf(cluster, 1);
+  group.leadership.areMembersCurrent = false;
+  expect(typesSentIn(cluster, 2 * ELECTION_US)).toEqual(["groupHeartbeat"]);
+  // A committed command would resume the group by itself.
+  group.metadata = { ...group.metadata, transferee: nodeId(2) };
+  group.leadership.areMembersCurrent = false;
+  cluster.run(2 * ELECTION_US);
+  expect(cluster.broker(1).stopped).toBeNull();
+  expect(group.raft.lead).toBe(2);
+});
+
+test("the expiry of producers resumes a group, and reaches its followers", () => {
+  const cluster = quiescentCluster();
+  const { key, raft } = groupOf(cluster, 1);
+  const { commit } = raft;
+  cluster.broker(1).raftPartitions!.expireProducers(key, offset(1));
+  expect(groupOf(cluster, 1).stoppedTimers).toBeNull();
+  expectQuiescence(cluster);
+  expect(groupOf(cluster, 2).raft.applied).toBe(commit + 1);
+});
+
+test.each<[string, (group: PartitionGroup) => unknown]>([
+  ["a message", ({ loop, raft }) => loop.step(raftMessage("MsgHeartbeat", raft.id))],
+  ["a proposal", ({ loop }) => loop.propose(new Uint8Array(1))],
+  [
+    "a membership change",
+    ({ loop }) =>
+      loop.proposeConfChange({ transition: "auto", changes: [], context: new Uint8Array() }),
+  ],
+  ["a transfer", ({ loop }) => loop.transferLeadership()],
+  ["a timeout", ({ loop }) => loop.timeOut()],
+  ["a read", ({ reads }) => reads!.start("lease")],
+])("%s fails an assertion if its group was not woken", (_, input) => {
+  const group = groupOf(quiescentCluster(), 1);
+  expect(() => input(group)).toThrow("got an input while its timers were stopped");
 });
 
 test("a group that resumes in the tick of its last contact applies the pre-vote switch", () => {

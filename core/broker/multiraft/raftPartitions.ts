@@ -301,13 +301,23 @@ export class RaftPartitions {
       },
       maxMessageBytes: config.fetchMaxBytes,
       events,
+      isQuiescent: () => opened.stoppedTimers !== null,
     });
     const { term, lastIndex } = loop.raft;
     events?.event({ kind: "groupOpened", term, lastIndex, replicas: metadata.replicas });
     const reads = new GroupReads({ config, clock, state, out: events }, loop, () =>
       queryLastRecord(state, reader, config),
     );
-    return new PartitionGroup(metadata, key, loop, snapshots, memberSnapshots, state, reads);
+    const opened = new PartitionGroup(
+      metadata,
+      key,
+      loop,
+      snapshots,
+      memberSnapshots,
+      state,
+      reads,
+    );
+    return opened;
   }
 
   // Running the groups
@@ -342,8 +352,9 @@ export class RaftPartitions {
     if (leadership.watchVoters(metadata(), group.metadata, logEndOffset, clock.nowUs, config))
       this.#unreported.add(group);
     if (leadership.areMembersCurrent) return;
-    const command = leadership.changeMembers(metadata(), group.metadata, clock.nowUs, config);
-    if (!leadership.areMembersCurrent) this.#wake(group);
+    const step = leadership.plan(metadata(), group.metadata);
+    if (step.kind !== "none") this.#wake(group);
+    const command = leadership.take(step, metadata(), group.metadata, clock.nowUs, config);
     if (command !== null) this.#propose(group, command);
     this.#unreported.add(group);
   }

@@ -49,7 +49,8 @@ export const ALIASES: readonly Alias[] = [
     get reportedAtUs(): number { return this.leadership.reportedAtUs; }
     set reportedAtUs(value: number) { this.leadership.reportedAtUs = value; }
     changeMembers(metadata: ClusterMetadata, nowUs: number, config: BrokerConfig): MetadataCommand | null {
-      return this.leadership.changeMembers(metadata, this.metadata, nowUs, config);
+      const step = this.leadership.plan(metadata, this.metadata);
+      return this.leadership.take(step, metadata, this.metadata, nowUs, config);
     }
     dueReport(metadata: ClusterMetadata): ReportPartitionLeader | null {
       return this.leadership.dueReport(metadata, this.metadata);
