@@ -51,6 +51,10 @@ export class GroupReads {
     return this.#last;
   }
 
+  get isPending(): boolean {
+    return this.#pending.size > 0;
+  }
+
   start(mode: ReadMode): void {
     this.#loop.assertAwake();
     const { raft } = this.#loop;

@@ -29,8 +29,8 @@ export interface StoppedTimers {
  *
  * Only the leader serves reads and writes. As in Kafka, it does not confirm its leadership for each read. It
  * starts serving reads once it has applied an entry of its own term, because until then it may not know all
- * committed records. An isolated leader may serve stale records until CheckQuorum makes it step down, at most
- * two election timeouts later.
+ * committed records. An isolated leader may serve stale records until CheckQuorum makes it step down. That takes
+ * up to two election timeouts, which stretch while `GroupScheduler` skips ticks.
  */
 export class PartitionGroup {
   readonly key: PartitionKey;

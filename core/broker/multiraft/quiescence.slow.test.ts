@@ -3,8 +3,9 @@ import { nodeId, offset } from "../../base/ids.ts";
 import { isReassigning, partitionKey } from "../../metadata/index.ts";
 import { message as raftMessage } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
+import type { ReadMode } from "../consensus/metadataRead.ts";
 import type { PeerMessage } from "../io.ts";
-import { produceResult, TestCluster } from "../testing/testCluster.ts";
+import { fetchResult, produceResult, TestCluster, topicRequest } from "../testing/testCluster.ts";
 import { TICK_US } from "../testing/testEnvironment.ts";
 import type { PartitionGroup } from "./partitionGroup.ts";
 import { reasonToRun } from "./quiescence.ts";
@@ -288,6 +289,15 @@ test.each<[string, (group: PartitionGroup) => unknown]>([
   expect(() => input(group)).toThrow("got an input while its timers were stopped");
 });
 
+test("a quiescent follower fails a read after two election timeouts", () => {
+  const cluster = quiescentCluster();
+  cluster.fateOf = (_, __, message) => (typeOf(message) === "MsgReadIndex" ? "lost" : "arrives");
+  cluster.step(2, { kind: "readRecord", raftGroup: "orders-0", mode: "readIndex" });
+  cluster.run(2 * ELECTION_US + TICK_US);
+  expect(groupOf(cluster, 2).stoppedTimers).not.toBeNull();
+  expect(cluster.broker(2).lastReadOf("orders-0")).toMatchObject({ failure: "timedOut" });
+});
+
 test("a group that resumes in the tick of its last contact applies the pre-vote switch", () => {
   const controls = { preVote: true, heldLearners: new Set<never>() };
   const cluster = quiescentCluster({ controls });
@@ -310,15 +320,16 @@ describe("three times as many running groups as one tick may have", () => {
     return cluster;
   }
 
-  /** Keeps all groups from quiescing, and returns the number of their heartbeats. */
-  function runBusy(cluster: TestCluster, ticks: number): number {
+  /** Keeps the groups from quiescing, and returns the number of their heartbeats. */
+  function runBusy(cluster: TestCluster, ticks: number, except?: string): number {
     let count = 0;
     cluster.onOutput = (_, output) => {
       if (output.kind === "send" && typeOf(output.message) === "MsgHeartbeat") count++;
     };
     for (let tick = 0; tick < ticks; tick++) {
       for (const { raftPartitions } of cluster.alive)
-        for (const key of raftPartitions!.groups.keys()) raftPartitions!.wake(key);
+        for (const key of raftPartitions!.groups.keys())
+          if (key !== except) raftPartitions!.wake(key);
       cluster.run(TICK_US);
     }
     return count;
@@ -331,6 +342,76 @@ describe("three times as many running groups as one tick may have", () => {
     write(cluster);
     expectQuiescence(cluster);
     expect(termsOn(cluster, 1)).toEqual(terms);
+  });
+
+  test("let an isolated leader serve for more than two election timeouts, and at most six", () => {
+    const cluster = crowdedCluster({ quiesceGroups: true });
+    const groups = [...cluster.broker(1).raftPartitions!.groups.values()];
+    cluster.cut(1);
+    runBusy(cluster, 21);
+    expect(groups.some(({ isReadable }) => isReadable)).toBe(true);
+    runBusy(cluster, 39);
+    expect(groups.some(({ isReadable }) => isReadable)).toBe(false);
+  });
+
+  describe("on the isolated leader of a group whose followers are not slowed", () => {
+    function isolatedLeader() {
+      const cluster = new TestCluster(3, { quiesceGroups: true });
+      cluster.boot();
+      cluster.createTopic("orders", 1, 3, 1, { "replication.mode": "raft" });
+      const assignments = Array.from({ length: GROUPS / 2 - 1 }, (_, partition) => ({
+        partition,
+        brokerIds: [nodeId(1)],
+      }));
+      for (const topic of ["payments", "refunds"]) {
+        const request = topicRequest(topic, -1, -1, { "replication.mode": "raft" });
+        const topics = [{ ...request.topics[0]!, assignments }];
+        cluster.request(cluster.controller.id, { ...request, topics });
+      }
+      cluster.runUntil(() => cluster.broker(1).raftPartitions!.groups.size === GROUPS - 1);
+      runBusy(cluster, 10);
+      write(cluster);
+      // A confirmed read grants the lease.
+      read(cluster, "readIndex");
+      runBusy(cluster, 1);
+      cluster.cut(1);
+      return cluster;
+    }
+
+    function read(cluster: TestCluster, mode: ReadMode): string {
+      cluster.step(1, { kind: "readRecord", raftGroup: "orders-0", mode });
+      return cluster.broker(1).lastReadOf("orders-0")!.state;
+    }
+
+    test("end its lease before a successor commits, and show consumers only committed records", () => {
+      const cluster = isolatedLeader();
+      expect(read(cluster, "lease")).toBe("served");
+      const uncommitted = cluster.produce(1, "orders", 0, "uncommitted", -1);
+      runBusy(cluster, 8);
+      let staleTicks = 0;
+      while (groupOf(cluster, 1).isReadable) {
+        expect([read(cluster, "lease"), read(cluster, "readIndex")]).not.toContain("served");
+        expect(fetchResult(cluster.consume(1, "orders", 0))).toMatchObject({
+          highWatermark: 1,
+          records: groupOf(cluster, 2).state.log.batches[0]!.bytes,
+        });
+        if ([2, 3].some((node) => groupOf(cluster, node).isReadable)) staleTicks++;
+        runBusy(cluster, 1);
+      }
+      expect(staleTicks).toBeGreaterThan(10);
+      expect(produceResult(uncommitted).errorCode).not.toBe(ErrorCode.NONE);
+    });
+
+    test("fail a read after two election timeouts, even in a tick that the groups skip", () => {
+      const cluster = isolatedLeader();
+      const partitions = cluster.broker(1).raftPartitions!;
+      // The 21st tick from now is then the first of two skipped ones.
+      while (partitions.skipsTick) runBusy(cluster, 1);
+      runBusy(cluster, 2);
+      read(cluster, "readIndex");
+      runBusy(cluster, 21, "orders-0");
+      expect(cluster.broker(1).lastReadOf("orders-0")).toMatchObject({ failure: "timedOut" });
+    });
   });
 
   test.each([

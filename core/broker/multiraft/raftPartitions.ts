@@ -98,6 +98,8 @@ export class RaftPartitions {
   readonly #groups = new Map<PartitionKey, PartitionGroup>();
   readonly #byNumber = new Map<number, PartitionGroup>();
   readonly #leaders = new Map<PartitionKey, CurrentLeader>();
+  /** Pending reads time out by the clock, even if their group is quiescent or skips ticks. */
+  readonly #reading = new Set<GroupReads>();
   /** Groups that are reading segments for a member's snapshot. */
   readonly #copying = new Set<PartitionGroup>();
   /** Groups that are writing a piece, each with the request to respond to. */
@@ -325,6 +327,10 @@ export class RaftPartitions {
   tick(): void {
     this.#updateFromMetadata();
     for (const replica of this.#delayed.values()) this.changed(...replica);
+    for (const reads of this.#reading) {
+      reads.run();
+      if (!reads.isPending) this.#reading.delete(reads);
+    }
     if (this.#scheduler.tick(this.#groups))
       for (const group of this.#unreported) this.#report(group);
     this.#takeOverdueSnapshots();
@@ -341,7 +347,6 @@ export class RaftPartitions {
     group.snapshots.tick();
     group.memberSnapshots.tick(replicationTimeoutUs(config) / config.tickUs);
     group.releaseSegments();
-    group.reads?.run();
     if (wal.isOnReserve && !group.isRestoring) group.state.copy?.backOff(clock.nowUs);
   }
 
@@ -501,6 +506,7 @@ export class RaftPartitions {
     this.#observer?.ran(group);
     group.reads?.run();
     if (group.memberSnapshots.isCopying) this.#copying.add(group);
+    if (group.reads?.isPending === true) this.#reading.add(group.reads);
     if (group.state.appliedIndex > appliedIndex) this.#parts.onProgress(group.key);
     this.#updateLeader(group);
     if (this.#unreported.has(group)) this.#report(group);
