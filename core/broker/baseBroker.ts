@@ -20,7 +20,7 @@ import type { GroupView } from "./groups/groupView.ts";
 import { DiskGuard } from "./identity/diskGuard.ts";
 import type { DiskMark } from "./identity/diskMarks.ts";
 import { LostDisk } from "./identity/lostDisk.ts";
-import type { BrokerInput, BrokerOutput, ReadyStage } from "./io.ts";
+import type { BrokerInput, BrokerOutput, MisdirectedMessage, ReadyStage } from "./io.ts";
 import type { RaftPartitions } from "./multiraft/raftPartitions.ts";
 import { BrokerNode } from "./node.ts";
 import { Outbox } from "./outbox.ts";
@@ -55,6 +55,7 @@ export class BaseBroker {
   #stopped: string | null = null;
   #failedAssertion: InvariantError | null = null;
   #damage: Damage | null = null;
+  #lastMisdirected: MisdirectedMessage | null = null;
 
   constructor(
     config: BrokerConfig,
@@ -113,14 +114,20 @@ export class BaseBroker {
    * processed as a batch.
    */
   step(input: BrokerInput, nowUs: number, moreFollow = false): void {
-    if (this.#lostDisk !== null) return this.#lostDisk.step(input, nowUs);
+    const misdirected = asMisdirected(input, this.id);
+    if (misdirected !== null) this.#lastMisdirected = misdirected;
+    else if (this.#lostDisk !== null) return this.#lostDisk.step(input, nowUs);
     const node = this.#node;
     if (node === null || this.#stopped !== null) return;
     this.#clock.nowUs = nowUs;
     if (input.kind === "tick" || input.kind === "cleanLogs") {
       this.#clock.wallOffsetUs = this.config.wallClockOffsetUs?.() ?? 0;
     }
-    this.#guard(() => dispatch(node, input, moreFollow));
+    this.#guard(() => {
+      const failure = misdirected === null ? dispatch(node, input) : null;
+      if (failure === null && !moreFollow) node.run();
+      return failure;
+    });
     if (this.#stopped === null) this.#leaveIfDiskLost();
   }
 
@@ -168,6 +175,14 @@ export class BaseBroker {
   /** The invariant violation that stopped the broker, or null. */
   get failedAssertion(): Error | null {
     return this.#failedAssertion;
+  }
+
+  /**
+   * The last Raft message that was dropped because it was for another node, or null. Each such message gets a new
+   * object. The host should close the connection that carried it, so that the sender looks up the address again.
+   */
+  get lastMisdirected(): MisdirectedMessage | null {
+    return this.#lastMisdirected;
   }
 
   /** The epoch under which the cluster has registered this incarnation; null until the broker has applied it. */
@@ -363,8 +378,15 @@ function createServing(parts: ServingParts): Serving {
   return new Serving(parts);
 }
 
-/** Handles one input and runs the node. Returns the reason why the node must stop, or null. */
-function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): string | null {
+/** A heartbeat has the commit index of its receiver, so any other node could commit the wrong entries. */
+function asMisdirected(input: BrokerInput, self: NodeId): MisdirectedMessage | null {
+  if (input.kind !== "peerMessage" || input.message.kind !== "raft") return null;
+  const { to } = input.message.message;
+  return to === self ? null : { from: input.from, to };
+}
+
+/** Handles one input. Returns the reason why the node must stop, or null. */
+function dispatch(node: BrokerNode, input: BrokerInput): string | null {
   switch (input.kind) {
     case "tick":
       node.tick();
@@ -386,11 +408,8 @@ function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): st
       node.serving.adminRequest({ kind: "admin", connection, correlationId }, request);
       break;
     }
-    case "diskCompletion": {
-      const failure = node.diskCompletion(input.completion);
-      if (failure !== null) return failure;
-      break;
-    }
+    case "diskCompletion":
+      return node.diskCompletion(input.completion);
     case "handOver":
       node.handOver();
       break;
@@ -427,6 +446,5 @@ function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): st
     default:
       return unreachable(input);
   }
-  if (!moreFollow) node.run();
   return null;
 }

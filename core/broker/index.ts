@@ -51,7 +51,13 @@ export type {
 } from "./groups/groupView.ts";
 export type { DiskMark, DiskStamp, DiskStart } from "./identity/diskMarks.ts";
 export { READY_STAGES, READY_STAGE_TITLES } from "./io.ts";
-export type { BrokerInput, BrokerOutput, PeerMessage, ReadyStage } from "./io.ts";
+export type {
+  BrokerInput,
+  BrokerOutput,
+  MisdirectedMessage,
+  PeerMessage,
+  ReadyStage,
+} from "./io.ts";
 export type { FollowerProgress, LedPartition, ProposedIsr } from "./replicas/ledPartition.ts";
 export type { FinishedReady, OpenReady, ReadyWrite } from "./consensus/openReady.ts";
 export type { RaftProposal } from "./multiraft/partitionState.ts";

@@ -123,6 +123,13 @@ export type BrokerOutput =
   | { readonly kind: "disk"; readonly operation: DiskOperation }
   | { readonly kind: "event"; readonly event: BrokerEvent };
 
+/** A Raft message that reached the wrong broker, because the sender has an outdated address for its receiver. */
+export interface MisdirectedMessage {
+  readonly from: NodeId;
+  /** The node that the message was for. */
+  readonly to: NodeId;
+}
+
 /**
  * An inter-broker message: a Raft message, or a Kafka request or response. `generation` identifies the
  * sender's disk, because a replacement disk lacks the votes and acknowledgments of its predecessor (KIP-853

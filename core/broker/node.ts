@@ -98,7 +98,7 @@ export class BrokerNode {
     const storage = store.storageOf(METADATA_GROUP);
     const canVote = (): boolean => this.#generations.canVote;
     const incarnation = nextIncarnation(config, storage, clock.nowUs);
-    out.lastCorrelationId = incarnation;
+    out.numberRequestsAfter(incarnation);
     const partitions = new Partitions(
       id,
       logs,
@@ -262,6 +262,7 @@ export class BrokerNode {
         return this.#peerRequest({ kind: "peer", from, correlationId }, request);
       }
       case "response":
+        if (!this.context.out.hasRequested(message.correlationId)) return;
         return this.serving.peerResponse(from, message.correlationId, message.response);
       default:
         unreachable(message);

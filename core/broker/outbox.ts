@@ -57,12 +57,23 @@ export class Outbox {
   /** Null until the connections have been created. */
   clients: ClientResponses | null = null;
   #outputs: BrokerOutput[] = [];
-  /** Starts at the broker's incarnation, so that a late response to an earlier one cannot match a new request. */
-  lastCorrelationId: number;
+  lastCorrelationId = 0;
+  #firstCorrelationId = 1;
 
   constructor(wantsEvents: boolean, lastCorrelationId: number) {
     this.wantsEvents = wantsEvents;
-    this.lastCorrelationId = lastCorrelationId;
+    this.numberRequestsAfter(lastCorrelationId);
+  }
+
+  /** Ids start at the broker's incarnation, so that a response to an earlier one, or to another broker, is unlikely to match. */
+  numberRequestsAfter(correlationId: number): void {
+    this.lastCorrelationId = correlationId;
+    this.#firstCorrelationId = correlationId + 1;
+  }
+
+  /** A response does not name its receiver, so only its id can show that it is for another broker or incarnation. */
+  hasRequested(correlationId: number): boolean {
+    return correlationId >= this.#firstCorrelationId && correlationId <= this.lastCorrelationId;
   }
 
   /** `logEndOffset`: see `PeerMessage`. */

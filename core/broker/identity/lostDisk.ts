@@ -76,7 +76,8 @@ export class LostDisk {
 
   #peerMessage(message: PeerMessage, nowUs: number): void {
     for (const mark of message.stamp?.marks ?? []) this.#marks.raise(mark);
-    if (message.kind === "response" && message.response.api === "join") {
+    if (message.kind !== "response" || !this.#out.hasRequested(message.correlationId)) return;
+    if (message.response.api === "join") {
       if (message.response.errorCode !== ErrorCode.NOT_CONTROLLER) this.#respondedAtUs = nowUs;
       this.#responded(message.response);
     }

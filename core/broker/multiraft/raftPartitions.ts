@@ -370,7 +370,7 @@ export class RaftPartitions {
     const group = this.#byNumber.get(number);
     if (group === undefined) return;
     const { id } = group.raft;
-    if (peerMessage.toGeneration !== generationOfMember(id)) return;
+    if (memberId(peerMessage.message.to, peerMessage.toGeneration) !== id) return;
     const sender = memberId(from, generation + (peerMessage.joins ?? 0));
     // A replica that slept through its removal would depose the leader with every campaign.
     if (isObsolete(this.#parts.metadata(), group.metadata, sender)) return;
@@ -385,6 +385,7 @@ export class RaftPartitions {
     // The responses to a leader's own heartbeats must neither keep it running nor resume it.
     if (message.type !== "MsgHeartbeatResp") this.#wake(group);
     else if (group.stoppedTimers !== null) return;
+    // Raft knows members, whereas the message names their nodes.
     const isSame = sender === from && message.to === id;
     group.loop.step(isSame ? message : { ...message, from: sender, to: id });
     group.reads?.messageHandled(message);
@@ -505,8 +506,8 @@ export class RaftPartitions {
     group.loop.run();
     this.#observer?.ran(group);
     group.reads?.run();
-    if (group.memberSnapshots.isCopying) this.#copying.add(group);
     if (group.reads?.isPending === true) this.#reading.add(group.reads);
+    if (group.memberSnapshots.isCopying) this.#copying.add(group);
     if (group.state.appliedIndex > appliedIndex) this.#parts.onProgress(group.key);
     this.#updateLeader(group);
     if (this.#unreported.has(group)) this.#report(group);
