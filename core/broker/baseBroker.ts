@@ -325,9 +325,11 @@ export class BaseBroker {
     return this.#node?.partitions.led ?? NONE_LED;
   }
 
-  /** The number of records that this broker has appended to the `led` partitions since it started. */
+  /** The number of records that this broker has appended as a partition's leader since it started, in either mode. */
   get appendedRecordCount(): number {
-    return this.#node?.partitions.appendedRecordCount ?? 0;
+    const node = this.#node;
+    if (node === null) return 0;
+    return node.partitions.appendedRecordCount + node.serving.raftPartitions.appendedRecordCount;
   }
 
   /** The produce requests that are waiting for their acks. */

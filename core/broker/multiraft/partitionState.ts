@@ -46,6 +46,8 @@ export class PartitionState implements StateMachine {
   #newBytes = 0;
   /** Whether this node leads the group. */
   isLeading = false;
+  /** The records that this node has both proposed and appended, so that a replay counts none again. */
+  ownRecordCount = 0;
   /** This leader's pending proposals, in index order. */
   #proposals: RaftProposal[] = [];
 
@@ -197,6 +199,7 @@ export class PartitionState implements StateMachine {
     const stamped = { ...header, baseOffset, lastOffset, leaderEpoch };
     log.append(storedBatch(stamped, bytes, this.#sequenceOf(entry.index)));
     this.#newBytes += bytes.length;
+    if (this.#proposals[0]?.index === entry.index) this.ownRecordCount += header.recordCount;
     this.#decided(entry, ErrorCode.NONE, baseOffset);
     if (this.#out.wantsEvents) {
       const { topic, partition } = log;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ErrorCode, splitBatches } from "../../wire/index.ts";
+import { encodeRecordBatch, ErrorCode, splitBatches } from "../../wire/index.ts";
 import type { ProduceResponse } from "../../wire/index.ts";
 import { fetchResult, metadataResult, produceResult, TestCluster } from "../testing/testCluster.ts";
 import type { TestRequest } from "../testing/testCluster.ts";
@@ -173,4 +173,30 @@ test("Metadata omits a live voter from the ISR while it lacks records", () => {
   cluster.heal();
   cluster.run(2_500_000);
   expect(isr()).toHaveLength(3);
+});
+
+test.each(["isr", "raft"])("in %s mode, each record is counted once, by its leader", (mode) => {
+  const cluster = new TestCluster(3);
+  cluster.boot();
+  cluster.createTopic("orders", 1, 3, 2, { "replication.mode": mode });
+  const counts = () => cluster.alive.map(({ appendedRecordCount }) => appendedRecordCount);
+  const records = encodeRecordBatch({
+    baseOffset: 0,
+    leaderEpoch: -1,
+    firstTimestampMs: 1_000,
+    producerId: 7,
+    producerEpoch: 0,
+    baseSequence: 0,
+    records: [1, 2].map((byte) => ({ key: null, value: Uint8Array.of(byte) })),
+  });
+  for (const attempt of ["first", "retry"]) {
+    const response = produced(cluster, cluster.produceBatch(1, "orders", 0, records, -1));
+    expect(response, attempt).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 0 });
+  }
+  cluster.run(1_000_000);
+  expect(counts()).toEqual([2, 0, 0]);
+
+  for (const id of cluster.aliveIds) cluster.restart(id);
+  cluster.run(10_000_000);
+  expect(counts()).toEqual([0, 0, 0]);
 });

@@ -87,6 +87,8 @@ interface RaftPartitionsParts {
  */
 export class RaftPartitions {
   readonly copies: OutgoingCopies;
+  /** See `Broker.appendedRecordCount`. */
+  appendedRecordCount = 0;
   readonly #parts: RaftPartitionsParts;
   /** This node's member ID in a group that no reassignment has added it to. */
   readonly #self: NodeId;
@@ -501,10 +503,11 @@ export class RaftPartitions {
   }
 
   #run(group: PartitionGroup): void {
-    const { appliedIndex } = group.state;
+    const { appliedIndex, ownRecordCount } = group.state;
     this.#observer?.willRun(group, this.#parts.wal.durableSequence);
     group.loop.run();
     this.#observer?.ran(group);
+    this.appendedRecordCount += group.state.ownRecordCount - ownRecordCount;
     group.reads?.run();
     if (group.reads?.isPending === true) this.#reading.add(group.reads);
     if (group.memberSnapshots.isCopying) this.#copying.add(group);

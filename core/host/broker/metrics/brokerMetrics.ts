@@ -70,7 +70,7 @@ export class BrokerMetrics implements MetricsSource {
       ...this.#requests.metrics(),
       counter(
         "chronik_records_total",
-        "Records appended to partitions that this broker leads, except in raft mode.",
+        "Records appended to partitions that this broker leads.",
         this.#broker?.appendedRecordCount ?? 0,
       ),
       counter(
