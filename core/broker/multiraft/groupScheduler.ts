@@ -19,6 +19,7 @@ export class GroupScheduler {
   readonly queue = new Set<PartitionGroup>();
   /** The groups with an open Ready. */
   readonly waiting = new Set<PartitionGroup>();
+  /** The ticks that all groups sit out, because too many of them were running at their last one. */
   ticksToSkip = 0;
   readonly #quiescence: Quiescence;
   readonly #work: GroupWork;
@@ -44,12 +45,8 @@ export class GroupScheduler {
     }
   }
 
-  /** Returns false if the groups sit out this tick, because too many of them were running at their last one. */
-  tick(groups: ReadonlyMap<unknown, PartitionGroup>): boolean {
-    if (this.ticksToSkip > 0) {
-      this.ticksToSkip--;
-      return false;
-    }
+  /** Ticks the groups that are due. Call only if there are no `ticksToSkip`. */
+  tick(groups: ReadonlyMap<unknown, PartitionGroup>): void {
     const quiescence = this.#quiescence;
     let runningCount = 0;
     for (const group of groups.values()) {
@@ -67,6 +64,5 @@ export class GroupScheduler {
     // Brokers of release 0.6.0 would not stretch their timeouts to match.
     if (runningCount > RUNNING_GROUPS_PER_TICK && quiescence.isEnabled)
       this.ticksToSkip = Math.ceil(runningCount / RUNNING_GROUPS_PER_TICK) - 1;
-    return true;
   }
 }

@@ -333,15 +333,20 @@ export class RaftPartitions {
       reads.run();
       if (!reads.isPending) this.#reading.delete(reads);
     }
-    if (this.#scheduler.tick(this.#groups))
-      for (const group of this.#unreported) this.#report(group);
+    if (this.skipsTick) this.#scheduler.ticksToSkip--;
+    else this.#tickGroups();
     this.#takeOverdueSnapshots();
     this.copies.tick();
   }
 
-  /** Whether the groups sit out the next tick, because too many of them were running at their last one. */
+  /** Whether the groups sit out the next tick. */
   get skipsTick(): boolean {
     return this.#scheduler.ticksToSkip > 0;
+  }
+
+  #tickGroups(): void {
+    this.#scheduler.tick(this.#groups);
+    for (const group of this.#unreported) this.#report(group);
   }
 
   #maintain(group: PartitionGroup): void {

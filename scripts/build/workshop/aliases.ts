@@ -71,7 +71,6 @@ export const ALIASES: readonly Alias[] = [
     get #waiting(): PartitionGroup[] { return [...this.#scheduler.waiting]; }
     get #ticksToSkip(): number { return this.#scheduler.ticksToSkip; }
     set #ticksToSkip(value: number) { this.#scheduler.ticksToSkip = value; }
-    #tickGroups(): void { this.#scheduler.tick(this.#groups); }
     #campaignAgain(group: PartitionGroup): void { group.campaignAgain(); }`,
   ],
   [
