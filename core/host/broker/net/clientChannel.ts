@@ -1,13 +1,17 @@
 import type { Socket } from "node:net";
 import { setImmediate } from "node:timers";
+import { HAS_SEND_QUEUES } from "./sendQueues.ts";
 
 /** The reasons for not reading from a client. */
 type Pause = "broker" | "start" | "unread" | "login" | "turn";
 
 /** Yield to other connections after this many frames, because one chunk can contain thousands. */
 const FRAMES_PER_TURN = 16;
-/** A socket reports only the end of a write, so responses are written in slices to see a client's progress. */
-const SLICE_BYTES = 262_144;
+/**
+ * Responses are written in slices, because TLS copies what it is given, and a socket reports only the end of a
+ * write. Small slices cost CPU time, so they serve only where no send queue shows a client's progress.
+ */
+const SLICE_BYTES = HAS_SEND_QUEUES ? 4_194_304 : 262_144;
 
 interface ChannelOwner {
   take(frame: Uint8Array): void;

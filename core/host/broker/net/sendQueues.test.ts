@@ -3,13 +3,13 @@ import { connect, createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
 import { networkInterfaces } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
-import { readSendQueues } from "./sendQueues.ts";
+import { HAS_SEND_QUEUES, readSendQueues } from "./sendQueues.ts";
 
 const hasIpv6 = Object.values(networkInterfaces()).some((all) =>
   all?.some(({ address }) => address === "::1"),
 );
 
-test.runIf(process.platform === "linux").for([
+test.runIf(HAS_SEND_QUEUES).for([
   ["IPv4", "127.0.0.1", "127.0.0.1"],
   ["IPv6", "::1", "::1"],
   ["IPv4 on a dual-stack socket", "::ffff:127.0.0.1", "127.0.0.1"],

@@ -2,14 +2,14 @@ import { readFile } from "node:fs/promises";
 import { SocketAddress } from "node:net";
 import type { Socket } from "node:net";
 
+/** Node.js has no API for a socket's send queue, but Linux lists it in a file. */
+export const HAS_SEND_QUEUES: boolean = process.platform === "linux";
+
 const TABLES = ["/proc/self/net/tcp", "/proc/self/net/tcp6"];
 /** The local address and port, the remote ones, and the send queue, in hexadecimal. */
 const ROW = /^ *\d+: (\w+):(\w+) (\w+):(\w+) \w+ (\w+):/gm;
 
-/**
- * Returns the bytes that each socket has passed to the kernel, and that its peer has not acknowledged.
- * Node.js has no API for this, so the result is empty on other systems than Linux.
- */
+/** Returns the bytes that the kernel holds for each socket until the peer acknowledges them, where it reports them. */
 export async function readSendQueues(sockets: readonly Socket[]): Promise<Map<Socket, number>> {
   const byPorts = new Map<string, Socket[]>();
   for (const socket of sockets) {
@@ -17,7 +17,7 @@ export async function readSendQueues(sockets: readonly Socket[]): Promise<Map<So
     byPorts.set(ports, [...(byPorts.get(ports) ?? []), socket]);
   }
   const queues = new Map<Socket, number>();
-  for (const path of TABLES) {
+  for (const path of HAS_SEND_QUEUES ? TABLES : []) {
     const table = await readFile(path, "latin1").catch(() => "");
     for (const [, local, localPort, remote, remotePort, bytes] of table.matchAll(ROW)) {
       const socket = byPorts
