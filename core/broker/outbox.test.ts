@@ -1,6 +1,8 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import type { DiskCompletion, DiskOperation } from "../wal/disk.ts";
-import { DiskQueue } from "./outbox.ts";
+import { DiskQueue, Outbox } from "./outbox.ts";
 import type { DiskUser } from "./outbox.ts";
 
 /** Syncs the files one at a time, and records the completed ones. */
@@ -56,4 +58,28 @@ test("a disk counts as stalled while none of its in-flight operations completes"
   queue.complete({ id: 2, error: null, bytes: null });
   clock.nowUs = 20;
   expect(queue.stalledUs).toBe(0);
+});
+
+test("a response in parts has its frame as an ordinary property, which is joined once", () => {
+  const [out, parts] = [new Outbox(false, 0), [Uint8Array.of(1), Uint8Array.of(2, 3)]];
+  out.replyInParts(7, parts);
+  const [reply] = out.take();
+  const copy = { ...reply };
+  expect(copy).toEqual({ kind: "reply", connection: 7, frame: Uint8Array.of(1, 2, 3), parts });
+  expect(Reflect.get(reply!, "frame")).toBe(Reflect.get(copy, "frame"));
+});
+
+test("the records of a response are freed without a full garbage collection", () => {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc") as (options?: { type: "minor" }) => void;
+  const out = new Outbox(false, 0);
+  // A collection finishes freeing the buffers of the previous one.
+  for (let count = 0; count < 2; count++) collect();
+  const before = process.memoryUsage().arrayBuffers;
+  for (let count = 0; count < 20; count++) {
+    out.replyInParts(1, [new Uint8Array(10), new Uint8Array(1_000_000)]);
+    out.take();
+  }
+  for (let count = 0; count < 2; count++) collect({ type: "minor" });
+  expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(5_000_000);
 });

@@ -1,8 +1,8 @@
 /** Everything that leaves a node: its outputs, and the disk operations whose completions it is waiting for. */
 import { assert, unreachable } from "../base/assert.ts";
-import { joinBytes } from "../base/bytes.ts";
 import { offset } from "../base/ids.ts";
 import type { NodeId, Offset } from "../base/ids.ts";
+import { withJoinedParts } from "../base/joinedParts.ts";
 import type { Message } from "../raft/message.ts";
 import type { DiskCompletion, DiskOperation } from "../wal/disk.ts";
 import type { Request, Response } from "../wire/index.ts";
@@ -138,15 +138,7 @@ export class Outbox {
   replyInParts(connection: number, parts: readonly Uint8Array[]): void {
     const [first] = parts;
     if (first !== undefined && parts.length === 1) return this.reply(connection, first);
-    let joined: Uint8Array | undefined;
-    this.#outputs.push({
-      kind: "reply",
-      connection,
-      get frame() {
-        return (joined ??= joinBytes(parts));
-      },
-      parts,
-    });
+    this.#outputs.push(withJoinedParts({ kind: "reply", connection, parts }, "frame"));
   }
 
   disconnect(connection: number, reason: string): void {

@@ -1,5 +1,5 @@
 import { required } from "../base/assert.ts";
-import { joinBytes } from "../base/bytes.ts";
+import { withJoinedParts } from "../base/joinedParts.ts";
 
 /**
  * The asynchronous interface between a node and its disk. The node issues an operation and continues; the
@@ -50,16 +50,7 @@ export function appendOfParts(
 ): Omit<DiskAppend, "id"> {
   const only = parts.length === 1 ? parts[0] : undefined;
   if (only !== undefined) return { kind: "append", file, bytes: only, sync };
-  let joined: Uint8Array | undefined;
-  return {
-    kind: "append",
-    file,
-    get bytes() {
-      return (joined ??= joinBytes(parts));
-    },
-    sync,
-    parts,
-  };
+  return withJoinedParts({ kind: "append", file, sync, parts }, "bytes");
 }
 
 /** Makes all bytes written to the file so far durable. */
