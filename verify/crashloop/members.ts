@@ -40,7 +40,8 @@ class MemberProcess {
   }
 
   async start(): Promise<void> {
-    const child = fork(this.#args[0], [this.#args[1]], { execArgv: [] });
+    // Every fault of the network causes warnings.
+    const child = fork(this.#args[0], [this.#args[1]], { execArgv: ["--no-warnings"] });
     child.on("error", () => {});
     child.on("exit", (code, signal) => {
       if (signal !== "SIGKILL") throw new Error(`${this.address} exited with code ${code}.`);

@@ -4,7 +4,8 @@ import type { Offset } from "../../core/base/ids.ts";
 import { brokerError, leaderOf, throwIfFailed } from "../../core/host/client/cluster.ts";
 import type { Cluster } from "../../core/host/client/cluster.ts";
 import { decodeRecords } from "../../core/host/client/consumer.ts";
-import { encodeRecordBatch, ErrorCode, NO_TOPIC_ID } from "../../core/wire/index.ts";
+import { encodeRecordBatch, ErrorCode } from "../../core/wire/index.ts";
+import type { MetadataTopic } from "../../core/wire/index.ts";
 
 const TIMEOUT_MS = 1_000;
 const BYTES_MAX = 1_048_576;
@@ -13,6 +14,7 @@ const VALUE = Buffer.from("probe");
 /** A record that all replicas of its partition have served. */
 export interface Probe {
   readonly topic: string;
+  readonly topicId: MetadataTopic["topicId"];
   readonly partition: number;
   readonly replicas: readonly number[];
   readonly offset: Offset;
@@ -40,7 +42,13 @@ export async function probe(cluster: Cluster, topic: string): Promise<readonly P
       partitions: [{ topic, partition, records }],
     });
     throwIfFailed(partitions[0]!, `${topic}-${partition}`);
-    probes.push({ topic, partition, replicas, offset: offset(partitions[0]!.baseOffset) });
+    probes.push({
+      topic,
+      topicId: metadata.topicId,
+      partition,
+      replicas,
+      offset: offset(partitions[0]!.baseOffset),
+    });
   }
   for (const each of probes) {
     for (const broker of each.replicas) await read(cluster, broker, each, each.offset);
@@ -65,11 +73,11 @@ export async function compareReplicas(cluster: Cluster, probes: readonly Probe[]
 
 /** Returns one replica's records from an offset up to the probe, as text. */
 async function read(cluster: Cluster, broker: number, to: Probe, from: number): Promise<string[]> {
-  const { topic, partition } = to;
+  const { topic, topicId, partition } = to;
   const name = `${topic}-${partition} on n${broker}`;
   const texts: string[] = [];
   for (let position = from; position <= to.offset;) {
-    const wanted = { topic, topicId: NO_TOPIC_ID, partition, fetchOffset: offset(position) };
+    const wanted = { topic, topicId, partition, fetchOffset: offset(position) };
     const { partitions } = await cluster.send(broker, {
       api: "fetch",
       replicaId: -1,
