@@ -16,6 +16,8 @@ import type { SecurityOptions } from "./security/security.ts";
 export interface Discovered extends Pick<Identity, "voters"> {
   /** See `BrokerOptions.addresses`. */
   readonly addresses: readonly string[];
+  /** The id of the running cluster in which discovery has found this broker's place. */
+  readonly clusterId?: string;
 }
 
 export interface BrokerOptions {

@@ -8,6 +8,7 @@ import type { Identity } from "../storage/disk/identity.ts";
 import { ClusterPeers } from "./net/clusterPeers.ts";
 import { handshakeOf } from "./net/handshake.ts";
 import type { ClusterDescription, Handshake } from "./net/handshake.ts";
+import type { RegisteredCluster } from "./net/registrations.ts";
 import { CHRONIK, shellWords } from "../terminal/shellWords.ts";
 
 interface MembershipHost {
@@ -30,9 +31,10 @@ export class Membership {
     this.#host = host;
   }
 
-  get description(): ClusterDescription {
+  get description(): RegisteredCluster {
     const { name, isNamed, clusterId, voters } = this.#directory.identity;
-    return { name, isNamed, clusterId, voters, addresses: this.peers.addresses };
+    const { addresses, registrations } = this.peers;
+    return { name, isNamed, clusterId, voters, addresses, registrations };
   }
 
   /** Stored with the identity, so that it is known before the broker has recovered its metadata. */
@@ -49,16 +51,22 @@ export class Membership {
   /** Implements `LinksHost.described`. `broker` is null during a restart. */
   described(broker: Broker | null, peer: number, cluster: ClusterDescription): boolean {
     const { identity, path } = this.#directory;
-    const isAdopting = broker?.isDiskEmpty === true && this.peers.mayAdopt(identity, cluster);
+    const isDiscovered =
+      identity.clusterId === "" && cluster.clusterId === this.#options.discovered?.clusterId;
+    const isAdopting =
+      broker?.isDiskEmpty === true && (isDiscovered || this.peers.mayAdopt(identity, cluster));
     if (isAdopting) this.#adopt(broker, cluster);
     const problem = this.peers.described(peer, cluster, isAdopting ? cluster : identity);
     if (problem !== null) this.#host.fail(`The data directory ${path} ${problem}`);
     return isAdopting || broker === null;
   }
 
-  /** Saves the cluster id once the metadata has one, and the metadata version when it rises. */
-  metadataApplied({ metadata }: Broker): void {
+  /** Saves the cluster id once the metadata has one, the metadata version when it rises, and discovered addresses when they change. */
+  metadataApplied({ metadata, isInService }: Broker): void {
     this.peers.metadataApplied(metadata);
+    // An operator's list stays as it is, and metadata that is not current may be older than the discovery.
+    const moved = isInService && this.#options.discovered !== undefined && this.peers.followMoves();
+    if (moved) this.#save({ discovered: moved.join() });
     const { clusterId } = metadata;
     if (clusterId !== undefined && this.#directory.identity.clusterId === "") {
       this.#save({ clusterId });

@@ -1,11 +1,13 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readIdentity } from "../../storage/disk/identity.ts";
+import type { Identity } from "../../storage/disk/identity.ts";
 import type { Discovered } from "../brokerOptions.ts";
 import type { Security } from "../security/security.ts";
 import { placeBroker } from "./placement.ts";
 import type { Seeker } from "./placement.ts";
-import { locate, probe } from "./probe.ts";
+import { endpointsOf, locate, probe } from "./probe.ts";
+import { Roster } from "./roster.ts";
 import { resolveAddresses } from "./srvRecords.ts";
 
 const RETRY_MS = 1_000;
@@ -28,7 +30,12 @@ export async function discover(
   setMaxListeners(0, signal);
   let reason = "";
   while (!signal.aborted) {
-    const result = (await fromDirectory(seeker, options)) ?? (await fromDns(seeker, options));
+    const identity = await readIdentity(options.folder);
+    const stored = identity?.clusterId === "" ? null : identity;
+    const storedClusterId = stored?.node === seeker.id ? stored.clusterId : undefined;
+    const result =
+      (await fromDirectory(seeker, stored, signal)) ??
+      (await fromDns({ ...seeker, storedClusterId }, options));
     if (signal.aborted) break;
     if (typeof result !== "string") return result;
     if (result !== reason) waiting(result);
@@ -38,13 +45,13 @@ export async function discover(
   return null;
 }
 
-/** Null until the directory belongs to a cluster, so that a restart corrects a wrong first response. */
+/** `stored` is null until the directory belongs to a cluster, so that a restart corrects a wrong first response. */
 async function fromDirectory(
   { id, listeners }: Seeker,
-  { folder, signal }: DiscoveryOptions,
+  stored: Identity | null,
+  signal: AbortSignal,
 ): Promise<Discovered | string | null> {
-  const stored = await readIdentity(folder);
-  if (stored?.discovered === undefined || stored.clusterId === "") return null;
+  if (stored?.discovered === undefined) return null;
   const addresses = stored.discovered.split(",");
   const listened = listeners === undefined ? addresses[id - 1] : undefined;
   const problem = listened ? (await locate(listened, signal)).problem : undefined;
@@ -63,7 +70,12 @@ async function fromDns(
   const records = await Promise.all(
     addresses.map((address) => probe(address, security.credentials, signal)),
   );
-  const placed = placeBroker(seeker, records);
+  const endpoints = await Promise.all(
+    new Roster(records).unresolved.map(
+      async (one) => [one, await endpointsOf(one, signal)] as const,
+    ),
+  );
+  const placed = placeBroker(seeker, records, new Map(endpoints));
   if (typeof placed !== "string") return placed;
   return [placed, ...records.flatMap(({ problem }) => problem ?? [])].join(" ");
 }

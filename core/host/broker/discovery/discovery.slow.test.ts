@@ -203,3 +203,70 @@ test("a cluster with TLS and users grows, replaces a lost disk, and restarts wit
   expect(dns.queries).toContain("query[A] c.chronik.test");
   expect(dns.queries.filter((query) => query.includes("SRV"))).toEqual([]);
 });
+
+/** Starts the brokers, in id order, and waits until each has stored the cluster's id. */
+async function startAll(addresses: readonly string[], name = NAME): Promise<Started[]> {
+  const brokers = addresses.map((_, at) => start(at + 1, [], name));
+  for (const [at, broker] of brokers.entries()) await serves(broker, addresses[at]!);
+  await expect.poll(() => brokers.map((_, at) => clusterIdOf(at + 1))).not.toContain("");
+  return brokers;
+}
+
+async function loseDisk(id: number, { child }: Started): Promise<void> {
+  await stop(child, "SIGTERM");
+  rmSync(join(folder, `n${id}`), { recursive: true });
+}
+
+test("a broker that has moved returns to the SRV name, and its id moves with it", async () => {
+  await dns.serve({ [NAME]: [A, B, C] }, HOSTS);
+  const [, , third] = await startAll([A, B, C]);
+  await stop(third!.child, "SIGTERM");
+  const listed = start(3, [], [A, B, D].join());
+  await serves(listed, D);
+  await stop(listed.child, "SIGTERM");
+
+  await dns.serve({ [NAME]: [A, B, C, D] }, HOSTS);
+  const moved = start(3);
+  await serves(moved, D);
+  for (const id of [1, 2, 3]) {
+    await expect.poll(() => identityOf(id).discovered).toBe([A, B, D].join());
+  }
+
+  await loseDisk(3, moved);
+  await dns.serve({ [NAME]: [A, B, C] }, HOSTS);
+  const empty = start(3);
+  await logs(empty, "discovering", `the cluster knows broker 3 as ${D}`);
+  await dns.serve({ [NAME]: [A, B, D] }, HOSTS);
+  await serves(empty, D);
+});
+
+test("a cluster with a list of IP addresses switches to an SRV name, also on an empty disk", async () => {
+  await dns.serve({ [NAME]: [A, B, C] }, HOSTS);
+  const list = [C, A, B].map((address) => address.replace(/.*:/, "127.0.0.1:"));
+  const [first, second] = await startAll(list, list.join());
+  await stop(first!.child, "SIGTERM");
+  await serves(start(1), C);
+  expect(identityOf(1).discovered).toBe([C, A, B].join());
+
+  await loseDisk(2, second!);
+  await serves(start(2), A);
+  expect(clusterIdOf(2)).toBe(clusterIdOf(1));
+});
+
+test.each([
+  ["an SRV name", NAME, NAME],
+  ["a list", [A, B, C].join(), [A, B, D].join()],
+])("with %s, a removed broker's id can be used on another host", async (_, before, after) => {
+  await dns.serve({ [NAME]: [A, B, C] }, HOSTS);
+  const [, , third] = await startAll([A, B, C], before);
+  await loseDisk(3, third!);
+  await dns.serve({ [NAME]: [A, B, D] }, HOSTS);
+  const successor = start(3, [], after);
+  if (after === NAME) await logs(successor, "discovering", "remove-node --id 3");
+  else await logs(successor, "peerRejected", "n3 belongs to the cluster");
+  expect(clusterIdOf(3)).toBe("");
+
+  await chronik(["cluster", "remove-node", "--id", "3", "--at", A]);
+  await serves(successor, D);
+  expect(clusterIdOf(3)).toBe(clusterIdOf(1));
+});

@@ -1,12 +1,14 @@
+import dns from "node:dns";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { ADMIN_HANDSHAKE } from "../net/handshake.ts";
 import type { ClusterDescription } from "../net/handshake.ts";
 import { connectToBroker } from "../net/peerConnection.ts";
-import { hostAndPort } from "../net/address.ts";
+import { hostAndPort, isAddress } from "../net/address.ts";
 import type { Credentials } from "../security/security.ts";
 
 const HANDSHAKE_TIMEOUT_MS = 2_000;
+const LOOKUP_TIMEOUT_MS = 5_000;
 
 /** The state of one record's address. */
 export interface Probe {
@@ -40,6 +42,23 @@ export async function probe(
   await new Promise((resolve) => socket.once("close", resolve));
   signal.removeEventListener("abort", close);
   return result;
+}
+
+/** The "IP:PORT" pairs that a connection to this address would try; none if the host does not resolve in time. */
+export function endpointsOf(address: string, signal: AbortSignal): Promise<string[]> {
+  const { host, port } = hostAndPort(address);
+  return new Promise((resolve) => {
+    const finish = (found: readonly dns.LookupAddress[]): void => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", abandon);
+      resolve(found.map(({ address: ip }) => `${ip}:${port}`));
+    };
+    const abandon = (): void => finish([]);
+    const timer = setTimeout(abandon, LOOKUP_TIMEOUT_MS);
+    signal.addEventListener("abort", abandon);
+    if (signal.aborted || !isAddress(address)) return abandon();
+    dns.lookup(host, { all: true }, (error, found) => finish(error === null ? found : []));
+  });
 }
 
 /** A host is this machine if a socket can be bound to it, which also covers addresses such as 127.0.0.2. */

@@ -4,11 +4,15 @@ import type { ClusterMetadata } from "../../../metadata/index.ts";
 import type { ClusterIdentity } from "../../storage/disk/identity.ts";
 import type { ClusterDescription } from "./handshake.ts";
 import { isAddress } from "./address.ts";
+import { knowsMajority, registrationsIn, registrationsOf } from "./registrations.ts";
+import type { Registration } from "./registrations.ts";
 
 /** Tracks the addresses of the other brokers, and whether they belong to this broker's cluster. */
 export class ClusterPeers {
   readonly #id: number;
-  readonly #listed: readonly string[];
+  #listed: readonly string[];
+  /** The address at which each broker was registered when `followMoves` last looked, or when it first appeared. */
+  readonly #registered = new Map<number, string>();
   /** Addresses learned from other brokers, used when neither the configured list nor the metadata has one. */
   readonly #learned = new Map<number, string>();
   /** Peers that belong to another cluster. */
@@ -34,8 +38,30 @@ export class ClusterPeers {
     return Array.from({ length }, (_, at) => this.addressOf(at + 1) ?? "");
   }
 
+  get registrations(): Registration[] {
+    return registrationsOf(this.#nodes);
+  }
+
   metadataApplied({ nodes }: ClusterMetadata): void {
+    if (nodes === this.#nodes) return;
     this.#nodes = nodes;
+    for (const { node, peerAddress } of nodes.values()) {
+      if (peerAddress && !this.#registered.has(node)) this.#registered.set(node, peerAddress);
+    }
+  }
+
+  /**
+   * Updates the list for the brokers that have registered at a new address, and returns it if it has changed. Only a
+   * change counts, because the list may have a better route to an address, such as a host name.
+   */
+  followMoves(): readonly string[] | null {
+    const before = this.#listed;
+    for (const { node, peerAddress = "" } of this.#nodes.values()) {
+      if (peerAddress === "" || peerAddress === this.#registered.get(node)) continue;
+      this.#registered.set(node, peerAddress);
+      if (this.#listed[node - 1]) this.#listed = this.#listed.with(node - 1, peerAddress);
+    }
+    return this.#listed === before ? null : this.#listed;
   }
 
   /**
@@ -57,8 +83,13 @@ export class ClusterPeers {
     if (own.name === cluster.name) return true;
     if (own.isNamed) return false;
     // Otherwise a typo in the list could make this broker replace a member of an unrelated cluster.
-    const known = cluster.addresses[this.#id - 1] ?? "";
-    return known === "" || known === this.#listed[this.#id - 1];
+    const registrations = registrationsIn(cluster);
+    const registered = registrations.find(({ id }) => id === this.#id);
+    const isListed = ({ id, address }: Pick<Registration, "id" | "address">): boolean =>
+      [address, cluster.addresses[id - 1]].some((known) => known && known === this.#listed[id - 1]);
+    if (!cluster.addresses[this.#id - 1]) return true;
+    if (isListed(registered ?? { id: this.#id, address: "" })) return true;
+    return registered?.isVacant === true && knowsMajority(registrations, isListed);
   }
 
   /** Records a peer's description of its cluster. Returns why this broker must stop, or null. */

@@ -1,0 +1,55 @@
+import type { ClusterMetadata, NodeMetadata } from "../../../metadata/index.ts";
+import type { ClusterDescription } from "./handshake.ts";
+
+/** A broker id's state in the metadata. Unlike a list of brokers, it follows moves and removals. */
+export interface Registration {
+  readonly id: number;
+  readonly brokerEpoch: number;
+  /** The inter-broker address at the last registration; "" if there was none. */
+  readonly address: string;
+  /** True from the broker's removal until a successor registers, which may be on another host. */
+  readonly isVacant: boolean;
+}
+
+/** Brokers of 0.7.0 neither send nor read the registrations. */
+export interface RegisteredCluster extends ClusterDescription {
+  readonly registrations?: readonly Registration[];
+}
+
+export function registrationsOf(nodes: ClusterMetadata["nodes"]): Registration[] {
+  const isVacant = ({ state, diskId, isReplacing }: NodeMetadata): boolean =>
+    state !== "member" && diskId === undefined && isReplacing !== true;
+  return Array.from(nodes.values(), (of) => ({
+    id: of.node,
+    brokerEpoch: of.brokerEpoch,
+    address: of.peerAddress ?? "",
+    isVacant: isVacant(of),
+  }));
+}
+
+/** The well-formed registrations in another broker's description. */
+export function registrationsIn({ registrations, addresses }: RegisteredCluster): Registration[] {
+  if (!Array.isArray(registrations)) return [];
+  return registrations.filter((one): one is Registration => {
+    const { id, brokerEpoch, address, isVacant } = Object(one) as Registration;
+    const isId = Number.isInteger(id) && id >= 1 && id <= addresses.length;
+    return (
+      isId &&
+      Number.isInteger(brokerEpoch) &&
+      typeof address === "string" &&
+      typeof isVacant === "boolean"
+    );
+  });
+}
+
+/**
+ * A vacant id rejoins without `add-node`, so its successor must know most of the members. One wrong address
+ * therefore cannot lead it into another cluster.
+ */
+export function knowsMajority(
+  registrations: readonly Registration[],
+  isKnown: (member: Registration) => boolean,
+): boolean {
+  const members = registrations.filter(({ isVacant }) => !isVacant);
+  return 2 * members.filter(isKnown).length > members.length;
+}
