@@ -215,7 +215,10 @@ export class Controller {
    */
   #raiseMetadataVersion(): void {
     if (!this.isReady) return;
-    const brokers = [...this.#metadata.nodes.values()].filter(({ state }) => state !== "removed");
+    // A broker whose disk is being replaced returns by itself, with the release that it had.
+    const brokers = [...this.#metadata.nodes.values()].filter(
+      ({ state, isReplacing }) => state !== "removed" || isReplacing === true,
+    );
     let version = Number.POSITIVE_INFINITY;
     let [fromUs, untilUs] = [0, Number.POSITIVE_INFINITY];
     for (const { node } of brokers) {

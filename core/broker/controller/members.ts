@@ -2,7 +2,7 @@ import { NO_BYTES } from "../../base/bytes.ts";
 import { index } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { applyToTables } from "../../metadata/applyCommand.ts";
-import { isReassigning } from "../../metadata/index.ts";
+import { isReassigning, METADATA_VERSION, metadataVersionOf } from "../../metadata/index.ts";
 import type { ClusterMetadata, NodeMetadata } from "../../metadata/index.ts";
 import type { ConfChangeType } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
@@ -140,7 +140,17 @@ export class Members {
       }
       if (known.state === "removed") {
         if (this.#roleOf(node) !== "none") return waiting(`Node ${node} is still a voter.`);
-        return done(facts({ node, generation: known.generation }));
+        const { generation, address } = known;
+        if (isReplacing || known.isReplacing !== true || !this.#isUpgrading(metadata))
+          return done(facts({ node, generation }));
+        // The node holds the metadata version back, and only its admission ends a replacement in every release.
+        const command = { kind: "admitNode", node, address, generation } as const;
+        return proposing(
+          `Node ${node} is still replacing its disk.`,
+          `admission ${node}`,
+          command,
+          known,
+        );
       }
       const obstacle = this.#obstacle(metadata, node, isReplacing);
       if (obstacle !== null) return waiting(obstacle);
@@ -156,6 +166,11 @@ export class Members {
       } as const;
       return proposing(`Node ${node} has not been removed yet.`, `removal ${node}`, command, known);
     };
+  }
+
+  #isUpgrading(metadata: ClusterMetadata): boolean {
+    const isFixed = this.#context.config.metadataVersion !== undefined;
+    return !isFixed && metadataVersionOf(metadata) < METADATA_VERSION;
   }
 
   /** Proposes the next Raft membership change that a node's committed state requires. */

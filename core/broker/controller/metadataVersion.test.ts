@@ -1,9 +1,10 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { nodeId } from "../../base/ids.ts";
 import { utf8Decode } from "../../base/utf8.ts";
 import { encodeMetadata, METADATA_VERSION, metadataVersionOf } from "../../metadata/index.ts";
 import { FIELD_VERSIONS } from "../../metadata/metadataVersion.ts";
 import type { BrokerConfig } from "../config.ts";
-import { TestCluster, topicRequest } from "../testing/testCluster.ts";
+import { adminResult, TestCluster, topicRequest } from "../testing/testCluster.ts";
 
 const SECOND_US = 1_000_000;
 
@@ -74,6 +75,54 @@ test("a broker that is down holds the version back until it is removed", () => {
   cluster.removeNode(3, cluster.controller.id);
   cluster.run(5 * SECOND_US);
   expect(cluster.versions).toEqual([2, 2]);
+});
+
+describe("the last broker of the previous release, while its disk is replaced,", () => {
+  /** Node 3 is down, and the cluster has removed its lost disk. */
+  function replacing(): MixedCluster {
+    const cluster = new MixedCluster(3, [3], { diskMarks: [] });
+    cluster.wipe(3, 0);
+    const lost = cluster.restart(3);
+    cluster.runUntil(() => lost.nextGeneration !== null);
+    cluster.wipe(3, 1);
+    cluster.run(5 * SECOND_US);
+    expect(nodeOf(cluster)).toMatchObject({ state: "removed", isReplacing: true });
+    return cluster;
+  }
+
+  const nodeOf = ({ controller }: MixedCluster) => controller.metadata.nodes.get(nodeId(3));
+
+  test("holds the version back, also under a new controller, until it is upgraded", () => {
+    const cluster = replacing();
+    cluster.restartAs("new", cluster.controller.id);
+    cluster.run(10 * SECOND_US);
+    expect(cluster.versions).toEqual([1, 1]);
+    cluster.restartAs("old", 3);
+    cluster.run(10 * SECOND_US);
+    expect(nodeOf(cluster)?.state).toBe("member");
+    expect(cluster.versions).toEqual([1, 1, 1]);
+    cluster.restartAs("new", 3);
+    cluster.run(10 * SECOND_US);
+    expect(cluster.versions).toEqual([2, 2, 2]);
+  });
+
+  test.each([
+    ["the same", false],
+    ["a new", true],
+  ])("can be removed for good by %s controller, and join again later", (_, restarts) => {
+    const cluster = replacing();
+    if (restarts) cluster.restartAs("new", cluster.controller.id);
+    cluster.run(10 * SECOND_US);
+    expect(cluster.versions).toEqual([1, 1]);
+    const removal = cluster.removeNode(3);
+    cluster.run(5 * SECOND_US);
+    expect(adminResult(removal).errorCode).toBe(0);
+    expect(cluster.versions).toEqual([2, 2]);
+    expect(cluster.controller.raft!.status().progress).toHaveLength(2);
+    cluster.wipe(3, nodeOf(cluster)!.generation);
+    cluster.restartAs("new", 3);
+    cluster.runUntil(() => nodeOf(cluster)?.state === "member");
+  });
 });
 
 test.each([
