@@ -270,3 +270,24 @@ test.each([
   await serves(successor, D);
   expect(clusterIdOf(3)).toBe(clusterIdOf(1));
 });
+
+test("with TLS, a removed broker's successor needs a certificate only for its own host", async () => {
+  const certificates = new TestCertificates(folder);
+  const trust = ["--tls-ca", certificates.ca];
+  const startIn = (id: number, list: readonly string[]): Started => {
+    const [host = ""] = list[id - 1]!.split(":");
+    return start(id, [...trust, "--tls", certificates.issue(host, `DNS:${host}`)], list.join());
+  };
+  await dns.serve({}, HOSTS);
+  const founders = [1, 2, 3].map((id) => startIn(id, [A, B, C]));
+  for (const [at, address] of [A, B, C].entries()) await serves(founders[at]!, address);
+  await loseDisk(3, founders[2]!);
+  const successor = startIn(3, [A, B, D]);
+  await logs(successor, "peerRejected", "n3 belongs to the cluster");
+  await chronik(["cluster", "remove-node", "--id", "3", "--at", A, ...trust]);
+  await serves(successor, D);
+
+  // The other brokers' lists still have the former host.
+  await stop(successor.child, "SIGTERM");
+  await serves(startIn(3, [A, B, D]), D);
+});

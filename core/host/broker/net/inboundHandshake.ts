@@ -9,6 +9,7 @@ import {
 import type { HandshakeReceiver, Handshake, Proof, HandshakeResponse } from "./handshake.ts";
 import { readJsonPeerFrame } from "./peerFrame.ts";
 import { hostAndPort } from "./address.ts";
+import { registrationsIn } from "./registrations.ts";
 import { peerCertificateProblem } from "../security/brokerSocket.ts";
 import type { ScramServer } from "../security/scram.ts";
 import type { Security } from "../security/security.ts";
@@ -112,9 +113,13 @@ export class InboundHandshake {
   }
 
   #hostProblem({ from, address = "" }: Handshake): string | null {
-    // An unknown broker may only send a join request (`ClusterPeers.admitted`).
-    const { host } = hostAndPort(this.#receiver.cluster.addresses[from - 1] || address);
-    if (this.#security.isBrokerAt(host, this.#socket)) return null;
+    const { cluster } = this.#receiver;
+    const registered = registrationsIn(cluster).find(({ id }) => id === from);
+    // An unknown broker may only send a join request (`ClusterPeers.admitted`), and a removed one may return anywhere.
+    const listed = registered?.isVacant === true ? "" : cluster.addresses[from - 1];
+    const { host } = hostAndPort(listed || address);
+    const hosts = registered?.address ? [host, hostAndPort(registered.address).host] : [host];
+    if (hosts.some((one) => this.#security.isBrokerAt(one, this.#socket))) return null;
     return `n${from}'s certificate was rejected: it is not valid for host ${host}.`;
   }
 }
