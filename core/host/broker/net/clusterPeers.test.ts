@@ -46,3 +46,15 @@ test("the list follows a broker's move, but keeps its own route to an unchanged 
   expect([peers.followMoves(), peers.addressOf(3)]).toEqual([["a:1", "b:1", "d:1"], "d:1"]);
   expect(peers.followMoves()).toBeNull();
 });
+
+test.each([
+  [2, [2], false],
+  [3, [2], false],
+  [3, [2, 3], true],
+  [4, [2, 3], false],
+])("of %i brokers, one stops for the foreign ones %j: %s", (count, foreign, stops) => {
+  const own = { ...IDENTITY, clusterId: "own", voters: [1, 2, 3, 4].slice(0, count).map(nodeId) };
+  const other = { ...IDENTITY, clusterId: "other", addresses: [] };
+  const peers = new ClusterPeers(1, LIST);
+  expect(foreign.some((peer) => peers.described(peer, other, own) !== null)).toBe(stops);
+});

@@ -105,7 +105,8 @@ export class ClusterPeers {
     this.#foreign.add(peer);
     const members = this.#members(own);
     const foreign = members.filter((node) => this.#foreign.has(node));
-    if (foreign.length * 2 < members.length) return null;
+    // In a tie, the other side may be the misplaced one.
+    if (foreign.length * 2 <= members.length) return null;
     return `belongs to the cluster with id ${own.clusterId}, but brokers ${foreign.join(" and ")} belong to ${cluster.clusterId}. Check --data on every broker.`;
   }
 
