@@ -6,7 +6,7 @@ import { pick, splitChance } from "../../core/sim/world/chance.ts";
 import type { Chance } from "../../core/sim/world/chance.ts";
 
 /** The time after a fault's end within which every node must serve again. */
-export const RECOVERY_MS_MAX = 30_000;
+const RECOVERY_MS_MAX = 30_000;
 const FAULT_MS_MAX = 4_000;
 /** A proxy's port is this much above its node's. */
 const PORT_DISTANCE = 10;

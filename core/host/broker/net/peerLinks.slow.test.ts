@@ -78,7 +78,11 @@ const warnings = (): string => IDS.flatMap((id) => healthOf(id).warnings()).join
 const problems = () => IDS.flatMap((id) => healthOf(id).problem()?.message ?? []);
 
 /** Connects as a broker of an earlier release would, which does not name the receiver. */
-function dial(id: number, handshake: Handshake, frame = new Uint8Array()): Promise<unknown> {
+function dial(
+  id: number,
+  handshake: Handshake,
+  frame: Uint8Array = new Uint8Array(),
+): Promise<unknown> {
   const socket = connectToBroker(hostAndPort(direct(id)), handshake, NO_CREDENTIALS, {
     accepted: () => void socket.write(frame),
     rejected: () => {},
