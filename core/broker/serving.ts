@@ -153,7 +153,9 @@ export class Serving {
     this.#cleaning = createCleaning(context, this.#reader, this.#flusher, disk.nextId);
     const diskUsers = [this.#flusher, this.#flusher.indexes, this.#reader, this.#cleaning];
     this.diskUsers = diskUsers.filter((user) => user !== undefined && user !== null);
-    this.#budget = config.responseMemory ? new ResponseBudget(config.responseMemory) : null;
+    this.#budget = config.responseMemory
+      ? new ResponseBudget(config.responseMemory, context.clock)
+      : null;
     const route = (origin: Origin, request: ClientRequest): void => {
       if (!this.#forwarding.forward(origin, request)) this.#handle(origin, request);
     };

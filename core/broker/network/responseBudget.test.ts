@@ -118,6 +118,23 @@ test("without memory, Metadata waits, but replication, writes and empty fetches 
   expect(metadata.response).not.toBeNull();
 });
 
+test("listings that have waited a second for memory continue, one backlog at a time", () => {
+  const { cluster, host } = withUnsentResponses();
+  host.unsentBytes = BUDGET_BYTES;
+  const fetch = cluster.request(1, fetchOf(), 12);
+  const listings = Array.from({ length: 3 }, () => cluster.request(1, METADATA));
+  const responded = (): boolean[] => listings.map(({ response }) => response !== null);
+  host.backlogBytesMax = 0;
+  cluster.run(800_000);
+  expect(responded()).toEqual([false, false, false]);
+  cluster.run(2_000_000);
+  expect(responded()).toEqual([true, false, false]);
+  host.backlogBytesMax = Infinity;
+  cluster.run(200_000);
+  expect(responded()).toEqual([true, true, true]);
+  expect(fetch.response).toBeNull();
+});
+
 test("consumers that disconnect return their share, and their waiting fetches read nothing", () => {
   const { cluster, host } = withUnsentResponses(ON_DISK);
   const frame = encodeRequest(fetchOf(), { apiVersion: 12, correlationId: 1, clientId: "gone" });

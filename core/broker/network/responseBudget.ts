@@ -1,5 +1,6 @@
 import { required } from "../../base/assert.ts";
 import type { ClientApi } from "../../wire/index.ts";
+import type { Clock } from "../clock.ts";
 
 /** The host's account of the responses that it has not sent yet. */
 export interface ResponseMemory {
@@ -20,6 +21,8 @@ const FETCH_SHARE = 1 / 8;
 const FETCH_BYTES_MIN = 65_536;
 /** The fetches on trial that may be read from disk concurrently, and as many again beside each other fetch. */
 const TRIAL_READS = 4;
+/** Slow consumers can keep the memory full for minutes, and a producer cannot write without Metadata. */
+const LISTING_WAIT_US = 1_000_000;
 
 /** Apart from Fetch, the requests whose responses grow with the cluster. */
 export const LARGE_RESPONSES: ReadonlySet<ClientApi> = new Set([
@@ -47,15 +50,21 @@ interface Lane {
 
 /**
  * Keeps the responses to clients within the host's memory. Fetches shrink as it fills, and once it is full,
- * large responses wait in the order of their arrival. Other brokers and small responses never wait.
+ * large responses wait in the order of their arrival. Other brokers and small responses never wait. An
+ * overdue listing may exceed the memory, unless the previous one has left a backlog.
  *
  * A consumer is on trial until it sends a request after a fetch response, because socket buffers hide whether
  * it reads. Fetches on trial have their own lane, so that any number of them cannot hold up the others.
  */
 export class ResponseBudget {
   readonly #memory: ResponseMemory;
+  readonly #clock: Pick<Clock, "nowUs">;
   readonly #regular: Lane = { waiting: new Map(), reading: new Map() };
   readonly #trial: Lane = { waiting: new Map(), reading: new Map() };
+  /** By connection: when each waiting request other than a fetch is overdue, oldest first. */
+  readonly #listingDeadlines = new Map<number, number>();
+  /** The connection that got the last overdue listing, until it has no backlog. */
+  #overdrawn: number | null = null;
   /** The connections that have passed their trial. */
   readonly #readers = new Set<number>();
   /** By connection: the responses that the host may not have taken yet. */
@@ -66,8 +75,9 @@ export class ResponseBudget {
   #admitted: number | null = null;
   #isTrialNext = false;
 
-  constructor(memory: ResponseMemory) {
+  constructor(memory: ResponseMemory, clock: Pick<Clock, "nowUs">) {
     this.#memory = memory;
+    this.#clock = clock;
   }
 
   endTrial(connection: number): void {
@@ -90,6 +100,8 @@ export class ResponseBudget {
     const lane = api === "fetch" ? this.#laneOf(connection) : this.#regular;
     if (lane.waiting.size === 0 && this.#hasRoom(lane)) return false;
     lane.waiting.set(connection, resume);
+    if (api !== "fetch")
+      this.#listingDeadlines.set(connection, this.#clock.nowUs + LISTING_WAIT_US);
     return true;
   }
 
@@ -119,7 +131,8 @@ export class ResponseBudget {
   /** Resumes the waiting requests that have room, from both lanes in turn. Returns false if there was none. */
   run(): boolean {
     let hasResumed = false;
-    while (this.#resumeNext() || this.#resumeNext()) hasResumed = true;
+    while (this.#resumeNext() || this.#resumeNext() || this.#resumeOverdueListing())
+      hasResumed = true;
     return hasResumed;
   }
 
@@ -127,13 +140,30 @@ export class ResponseBudget {
     const lane = this.#isTrialNext ? this.#trial : this.#regular;
     this.#isTrialNext = !this.#isTrialNext;
     if (lane.waiting.size === 0 || !this.#hasRoom(lane)) return false;
-    const [first] = lane.waiting;
-    const [connection, resume] = required(first, "a lane that is not empty has a first request");
-    lane.waiting.delete(connection);
+    const [first] = lane.waiting.keys();
+    this.#resume(lane, required(first, "a lane that is not empty has a first request"));
+    return true;
+  }
+
+  #resumeOverdueListing(): boolean {
+    if (this.#overdrawn !== null && this.isBacklogged(this.#overdrawn)) return false;
+    this.#overdrawn = null;
+    if (this.#listingDeadlines.size === 0) return false;
+    const [first] = this.#listingDeadlines;
+    const [connection, deadlineUs] = required(first, "a map that is not empty has a first entry");
+    if (this.#clock.nowUs < deadlineUs) return false;
+    this.#overdrawn = connection;
+    this.#resume(this.#regular, connection);
+    return true;
+  }
+
+  #resume({ waiting }: Lane, connection: number): void {
+    const resume = required(waiting.get(connection), "only a waiting request can be resumed");
+    waiting.delete(connection);
+    this.#listingDeadlines.delete(connection);
     this.#admitted = connection;
     resume();
     this.#admitted = null;
-    return true;
   }
 
   #hasRoom(lane: Lane): boolean {
@@ -151,6 +181,7 @@ export class ResponseBudget {
       reading.delete(connection);
       waiting.delete(connection);
     }
+    this.#listingDeadlines.delete(connection);
   }
 
   get #freeBytes(): number {
