@@ -1,5 +1,6 @@
 /** `npm run check`: type checks, lint with the layer rules, formatting, unused code, and project rules. */
 import { execFile } from "node:child_process";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { checkNode, ensurePackages, root, say, tool, withoutShell } from "./install.mjs";
@@ -15,18 +16,20 @@ const projects = [
   "src",
   "tsconfig.node.json",
 ];
+// The longest come first, so that no core idles at the end.
 const steps = [
-  ...projects.map((project) => [`types of ${project}`, tool("tsc"), ["-p", project]]),
   ["lint, layers, cycles", tool("oxlint"), ["--type-aware", "--deny-warnings"]],
-  ["format", tool("oxfmt"), ["--check", "."]],
-  ["unused code", tool("knip"), ["--no-progress"]],
   ["API reference", process.execPath, ["scripts/reference.mjs", "--check"]],
+  ["unused code", tool("knip"), ["--no-progress"]],
+  // Parallel checkers repeat each other's work, which costs two fifths more CPU time.
+  ...projects.map((path) => [`types of ${path}`, tool("tsc"), ["-p", path, "--singleThreaded"]]),
+  ["format", tool("oxfmt"), ["--check", "."]],
   ["project rules", process.execPath, [join(root, "scripts", "tidy.mjs")]],
 ];
 let failed = 0;
 const queue = steps.values();
-// Most of the tools use one core, so two run at a time.
-await Promise.all([runSteps(), runSteps()]);
+// Most of the tools use one core and about a gigabyte.
+await Promise.all(Array.from({ length: Math.min(4, availableParallelism()) }, runSteps));
 say(`${steps.length - failed} of ${steps.length} checks passed`);
 process.exit(failed === 0 ? 0 : 1);
 
