@@ -21,7 +21,7 @@ const FETCH_SHARE = 1 / 8;
 const FETCH_BYTES_MIN = 65_536;
 /** The fetches on trial that may be read from disk concurrently, and as many again beside each other fetch. */
 const TRIAL_READS = 4;
-/** Slow consumers can keep the memory full for minutes, and a producer cannot write without Metadata. */
+/** Fixed because it depends only on clients: slow ones can keep the memory full, and producers need Metadata. */
 const LISTING_WAIT_US = 1_000_000;
 
 /** Apart from Fetch, the requests whose responses grow with the cluster. */
