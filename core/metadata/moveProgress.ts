@@ -5,6 +5,7 @@ import type { ClusterMetadata, PartitionMetadata } from "./clusterMetadata.ts";
 import { blockingDisks, lacksSpace } from "./diskShortage.ts";
 import { canCommit, votersOf } from "./majority.ts";
 import { awaitedReplicas, isPrepared } from "./raftGroup.ts";
+import { rateConfigOf, throttleLimits } from "./throttleLimits.ts";
 
 /** Completes "The reassignment waits for ..."; null if the partition is not being reassigned. */
 export function awaitedByMove(state: ClusterMetadata, of: PartitionMetadata): string | null {
@@ -17,6 +18,19 @@ export function awaitedByMove(state: ClusterMetadata, of: PartitionMetadata): st
 
 function named(nodes: readonly NodeId[]): string {
   return formatList(nodes.map((node) => `n${node}`));
+}
+
+/** Names the lowest rate of each replica that is throttled, which a member of the ISR never is. */
+function throttlesOf(
+  state: ClusterMetadata,
+  of: PartitionMetadata,
+  nodes: readonly NodeId[],
+): string {
+  const limits = nodes
+    .filter((node) => !of.isr.includes(node))
+    .flatMap((node) => throttleLimits(state, of, of.leader, node).slice(0, 1))
+    .map(({ side, node, rate }) => `${rateConfigOf(side)}=${rate} on ${named([node])}`);
+  return limits.length > 0 ? ` (throttled: ${formatList([...new Set(limits)])})` : "";
 }
 
 function nextAwaited(state: ClusterMetadata, of: PartitionMetadata): string {
@@ -37,6 +51,6 @@ function nextAwaited(state: ClusterMetadata, of: PartitionMetadata): string {
     return `space on the full ${short.length > 1 ? "disks" : "disk"} of ${named(short)}`;
   const isAnyLagging = awaited.some((node) => of.lagging?.includes(node));
   if (isPrepared(of) && !isAnyLagging) return "the Raft group to change its voters";
-  if (awaited.length > 0) return `${named(awaited)} to catch up`;
+  if (awaited.length > 0) return `${named(awaited)} to catch up${throttlesOf(state, of, awaited)}`;
   return of.group === 0 ? "the controller" : "the partition's leader";
 }

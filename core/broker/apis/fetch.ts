@@ -378,7 +378,13 @@ export class Fetch {
       const next = this.#check(pending, requested);
       // The fetch offset and any disk read refer to a topic that has since been deleted.
       const isReplaced = "log" in state && "log" in next && state.log.topicId !== next.log.topicId;
-      return isReplaced ? rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) : next;
+      if (isReplaced) return rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      if (!("allowedBytes" in state) || next.kind !== "readable") return next;
+      // Once a later fetch has caught up, this one would repeat the records without a throttle.
+      const { fetchOffset } = requested;
+      const follower = next.led?.followers.get(request.replicaId as NodeId);
+      const isOvertaken = fetchOffset < (follower?.logEndOffset ?? 0);
+      return isOvertaken ? { ...next, end: fetchOffset, allowedBytes: 0 } : next;
     });
   }
 
@@ -415,9 +421,9 @@ export class Fetch {
     const isDue = this.#context.clock.nowUs >= deadlineUs || omitted.length > 0;
     if (!isDue && tickets === null && !hasEnough(request, states)) return false;
     if (tickets === null && this.#waitsForMemory(pending)) return true;
-    const records = this.#readAll(pending);
-    if (records === null) return false;
-    if (request.replicaId !== -1) this.#payFor(request.replicaId, states, records);
+    const read = this.#readAll(pending);
+    if (read === null) return false;
+    const records = request.replicaId === -1 ? read : this.#payFor(request.replicaId, states, read);
     const partitions = request.partitions.map((requested, at) =>
       this.#response(pending, requested, itemAt(states, at), itemAt(records, at)),
     );
@@ -446,12 +452,13 @@ export class Fetch {
     return false;
   }
 
-  #payFor(follower: NodeId, states: readonly FetchState[], records: readonly Fetched[]): void {
-    for (const [at, state] of states.entries()) {
-      if (state.kind !== "readable" || state.allowedBytes === undefined) continue;
-      const { length } = itemAt(records, at).bytes;
-      if (length > 0) this.#throttle.spend(state.log, follower, length);
-    }
+  /** Returns the records that the throttle lets through. */
+  #payFor(follower: NodeId, states: readonly FetchState[], read: readonly Fetched[]): Fetched[] {
+    return read.map((fetched, at) => {
+      const state = itemAt(states, at);
+      if (state.kind !== "readable" || state.allowedBytes === undefined) return fetched;
+      return { bytes: this.#throttle.admittedRecords(state.log, follower, fetched.bytes) };
+    });
   }
 
   /** Returns the records of each partition, or null if some must be read from disk first. */

@@ -81,14 +81,20 @@ export class OutgoingCopies {
 
   /**
    * Pays for the committed records in a message, so that a learner that keeps up is never throttled. Returns
-   * false if the message must be dropped, after which Raft sends its entries again.
+   * the entries that may be sent now, or null if the message must be dropped. Raft sends the others again.
    */
-  admitsEntries(log: ReplicaLog, { to: member, entries, commit }: Message): boolean {
+  admitsEntries(
+    log: ReplicaLog,
+    { to: member, entries, commit }: Message,
+  ): Message["entries"] | null {
     const to = nodeOfMember(member);
-    if (entries.length === 0 || !this.#isLearner(log, to)) return true;
-    const records = entries.filter(({ type, index }) => type === "EntryNormal" && index <= commit);
-    const sizeBytes = records.reduce((sum, { data }) => sum + data.length, 0);
-    return this.#parts.throttle.admits(log, to, sizeBytes);
+    if (entries.length === 0 || !this.#isLearner(log, to)) return entries;
+    const sizes = entries.map(({ type, index, data }) =>
+      type === "EntryNormal" && index <= commit ? data.length : 0,
+    );
+    const count = this.#parts.throttle.admittedCount(log, to, sizes);
+    if (count === entries.length) return entries;
+    return count === 0 ? null : entries.slice(0, count);
   }
 
   #isLearner(log: ReplicaLog, node: NodeId): boolean {
@@ -178,10 +184,10 @@ export class OutgoingCopies {
     copy.state = { kind: "reading", ticket, removal: log.tombstoneRemoval };
   }
 
-  #send(copy: Copy, records: Uint8Array): void {
+  #send(copy: Copy, read: Uint8Array): void {
     const { out, clock, throttle } = this.#parts;
     const { log, to, term, endOffset, state } = copy;
-    if (records.length > 0 && this.#isLearner(log, to)) throttle.spend(log, to, records.length);
+    const records = this.#isLearner(log, to) ? throttle.admittedRecords(log, to, read) : read;
     const { group, firstOffset, tombstoneRemoval } = log;
     const removalId = this.#removalIds.get(tombstoneRemoval) ?? ++this.#lastRemovalId;
     this.#removalIds.set(tombstoneRemoval, removalId);

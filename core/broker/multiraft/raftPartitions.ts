@@ -299,8 +299,10 @@ export class RaftPartitions {
         isReachable: this.#isReachable,
         isAlive: (member) => isAlive(this.#parts.metadata(), nodeOfMember(member)),
         send: (message) => {
-          if (this.copies.admitsEntries(log, message))
-            this.#send(group, withCommit(message, loop), log.logEndOffset);
+          const entries = this.copies.admitsEntries(log, message);
+          if (entries === null) return;
+          const admitted = entries === message.entries ? message : { ...message, entries };
+          this.#send(group, withCommit(admitted, loop), log.logEndOffset);
         },
       },
       maxMessageBytes: config.fetchMaxBytes,

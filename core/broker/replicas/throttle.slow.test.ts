@@ -86,6 +86,15 @@ describe.each(["isr", "raft"])("in %s mode", (mode) => {
     expect(cluster.secondsToMove(["a"])).toBeLessThan(1);
   });
 
+  test("partition-info names the lower rate and its broker", () => {
+    const cluster = throttled(mode, PIECES);
+    cluster.reassign("a", [1, 4]);
+    cluster.run(1_000_000);
+    expect(cluster.awaited("a")).toBe(`n4 to catch up (throttled: ${LEADER_RATE}=${RATE} on n1)`);
+    cluster.alter(4, { [FOLLOWER_RATE]: 0 });
+    expect(cluster.awaited("a")).toBe(`n4 to catch up (throttled: ${FOLLOWER_RATE}=0 on n4)`);
+  });
+
   test("replicas that the topic does not list are not throttled", () => {
     const cluster = throttled(mode, PIECES);
     cluster.alter("a", { [LEADERS]: "0:2,1:1", [FOLLOWERS]: "0:3" });

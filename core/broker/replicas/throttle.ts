@@ -1,16 +1,15 @@
+import { assert } from "../../base/assert.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
-import { dynamicConfigsOf } from "../../metadata/dynamicConfigs.ts";
-import { isAlive } from "../../metadata/index.ts";
-import type { ClusterMetadata, PartitionMetadata, TopicMetadata } from "../../metadata/index.ts";
-import { parseThrottledReplicas } from "../../metadata/throttledReplicas.ts";
+import type { ClusterMetadata } from "../../metadata/index.ts";
+import { leadersCopyingTo, throttleLimits } from "../../metadata/throttleLimits.ts";
+import type { ThrottleLimit } from "../../metadata/throttleLimits.ts";
+import { splitBatches } from "../../wire/index.ts";
 import type { Clock } from "../clock.ts";
 import type { BrokerConfig } from "../config.ts";
 import { replicationTimeoutUs, roundTripTimeoutUs } from "../timeouts.ts";
 import { sizeOfRead } from "./replicaLog.ts";
 import type { ReplicaLog } from "./replicaLog.ts";
-
-type Side = "leader" | "follower";
-type Place = Pick<PartitionMetadata, "topic" | "partition">;
+import { ThrottleBudget } from "./throttleBudget.ts";
 
 interface Parts {
   readonly config: BrokerConfig;
@@ -21,12 +20,16 @@ interface Parts {
 /** The records of one partition on their way to one replica. */
 interface Transfer {
   readonly log: ReplicaLog;
-  readonly to: NodeId;
-  /** The lower of the two configured rates, under which the credit was earned. */
-  readonly rate: number;
+  /** The leader's, the follower's, or both. */
+  budgets: readonly ThrottleBudget[];
+  /** The lower of their rates. */
+  rate: number;
+  /** Taken from each of the budgets. */
   creditBytes: number;
-  /** The size of the next message, or of its first batch. */
+  /** The size of the next batch or snapshot, or of the last one while that is unknown. */
   neededBytes: number;
+  /** The size of all records that wait. */
+  wantedBytes: number;
   /** True from a rejected request until the next tick, so that no later message overtakes it. */
   isWaiting: boolean;
   requestedAtUs: number;
@@ -34,14 +37,17 @@ interface Transfer {
 
 /**
  * Limits the rate at which this broker sends records to replicas that are not in sync (KIP-73), in both
- * replication modes. Each transfer earns an equal share of the rates at every tick, and pays before it sends.
+ * replication modes. The transfers take turns at each rate's budget, and pay before they send.
  *
  * The leader enforces the follower's rate too, because only the leader knows whether a commit waits for that
  * follower. The brokers that copy to one follower therefore split its rate evenly.
  */
 export class Throttle {
   readonly #parts: Parts;
+  /** By partition and replica. The transfer that has waited longest is first. */
   readonly #transfers = new Map<string, Transfer>();
+  /** By side and broker. */
+  readonly #budgets = new Map<string, ThrottleBudget>();
   #tickedAtUs: number;
 
   constructor(parts: Parts) {
@@ -50,154 +56,173 @@ export class Throttle {
   }
 
   /**
-   * The number of bytes from this offset that may be sent now to a replica that is out of sync: at least one
-   * batch, or 0 if the caller must try again after a tick.
+   * The number of bytes to read from this offset for a replica that is out of sync, or 0 if the caller must try
+   * again after a tick. `admittedRecords` decides what is sent.
    */
   allowance(log: ReplicaLog, to: NodeId, from: Offset): number {
-    const rate = this.#lowerRate(log, to);
-    if (rate === Infinity) return Infinity;
-    const read = log.read(from, log.logEndOffset, 0);
-    // Joined batches are small but of unknown size, so the first one may be paid for afterward.
-    const isJoined = read.kind === "onDisk" && read.batches[0]?.producerBatches !== undefined;
-    return this.#request(log, to, rate, isJoined ? 1 : sizeOfRead(read));
-  }
-
-  #request(log: ReplicaLog, to: NodeId, rate: number, neededBytes: number): number {
-    const key = keyOf(log, to);
-    const requestedAtUs = this.#parts.clock.nowUs;
-    let transfer = this.#transfers.get(key);
-    if (transfer?.log !== log || transfer.rate !== rate) {
-      // Credit from a higher rate would delay the effect of a lower one.
-      const creditBytes = transfer?.log === log && transfer.rate < rate ? transfer.creditBytes : 0;
-      transfer = { log, to, rate, creditBytes, neededBytes, isWaiting: false, requestedAtUs };
-      this.#transfers.set(key, transfer);
-    }
-    transfer.requestedAtUs = requestedAtUs;
+    const transfer = this.#transferOf(log, to);
+    if (transfer === null) return Infinity;
     if (transfer.isWaiting) return 0;
-    transfer.neededBytes = neededBytes;
-    transfer.isWaiting = transfer.creditBytes < neededBytes;
-    return transfer.isWaiting ? 0 : Math.floor(transfer.creditBytes);
+    const read = log.read(from, log.logEndOffset, 0);
+    // The size of a joined batch is known only once it has been read.
+    const isJoined = read.kind === "onDisk" && read.batches[0]?.producerBatches !== undefined;
+    transfer.neededBytes = Math.min(sizeOfRead(read), isJoined ? transfer.neededBytes : Infinity);
+    transfer.wantedBytes = log.bytesBetween(from, log.logEndOffset);
+    draw(transfer, transfer.wantedBytes);
+    return Math.floor(this.#sendableBytes(transfer, transfer.neededBytes, transfer.neededBytes));
   }
 
-  /** Pays for records that were sent under an `allowance`. */
-  spend(log: ReplicaLog, to: NodeId, sizeBytes: number): void {
-    const transfer = this.#transfers.get(keyOf(log, to));
-    if (transfer === undefined) return;
-    transfer.creditBytes -= sizeBytes;
-    transfer.neededBytes = 0;
+  /** Pays for the leading batches that may be sent now, and returns them. */
+  admittedRecords(log: ReplicaLog, to: NodeId, records: Uint8Array): Uint8Array {
+    if (records.length === 0 || this.#transferOf(log, to) === null) return records;
+    const split = splitBatches(records);
+    assert(split.ok, "a read must return only whole batches");
+    const sizes = split.batches.map(({ length }) => length);
+    return records.subarray(0, sumOf(sizes.slice(0, this.admittedCount(log, to, sizes))));
   }
 
   /** Pays for a message that cannot be split. Returns false if it has to wait. */
   admits(log: ReplicaLog, to: NodeId, sizeBytes: number): boolean {
-    const rate = this.#lowerRate(log, to);
-    if (rate === Infinity || sizeBytes === 0) return true;
-    if (this.#request(log, to, rate, sizeBytes) === 0) return false;
-    this.spend(log, to, sizeBytes);
-    return true;
+    return this.admittedCount(log, to, [sizeBytes]) === 1;
+  }
+
+  /** Pays for the leading parts of a message that may be sent now, and returns their number. */
+  admittedCount(log: ReplicaLog, to: NodeId, sizes: readonly number[]): number {
+    const allBytes = sumOf(sizes);
+    const transfer = allBytes === 0 ? null : this.#transferOf(log, to);
+    if (transfer === null) return sizes.length;
+    if (transfer.isWaiting) return 0;
+    transfer.wantedBytes = allBytes;
+    draw(transfer, allBytes);
+    let [count, sizeBytes, partBytes] = [0, 0, 0];
+    for (const size of sizes) {
+      if (size > 0) {
+        transfer.neededBytes = size;
+        if (this.#sendableBytes(transfer, sizeBytes + size, Math.max(partBytes, size)) === 0) break;
+      }
+      count++;
+      sizeBytes += size;
+      partBytes = Math.max(partBytes, size);
+    }
+    if (sizeBytes > 0) this.spend(log, to, sizeBytes, partBytes);
+    return count;
+  }
+
+  /** Pays for a message whose largest indivisible part has `partBytes`, which ends the transfer's turn. */
+  spend(log: ReplicaLog, to: NodeId, sizeBytes: number, partBytes: number = sizeBytes): void {
+    const key = keyOf(log, to);
+    const transfer = this.#transfers.get(key);
+    if (transfer === undefined) return;
+    transfer.creditBytes -= sizeBytes;
+    transfer.wantedBytes -= sizeBytes;
+    for (const budget of transfer.budgets)
+      budget.sent(this.#parts.clock.nowUs, sizeBytes, partBytes);
+    this.#transfers.delete(key);
+    this.#transfers.set(key, transfer);
   }
 
   /** Hands out credit. Returns true if a transfer may be waiting for it. */
   tick(): boolean {
     const { clock, config } = this.#parts;
-    // A transfer saves enough to use its whole share although it sends only once per round trip.
-    const savedUs = roundTripTimeoutUs(config);
-    const elapsedUs = Math.min(clock.nowUs - this.#tickedAtUs, savedUs);
+    const elapsedUs = clock.nowUs - this.#tickedAtUs;
     this.#tickedAtUs = clock.nowUs;
     if (this.#transfers.size === 0) return false;
-    const earning: Transfer[] = [];
-    for (const [key, transfer] of this.#transfers) {
-      const { rate, creditBytes, neededBytes, requestedAtUs } = transfer;
-      const savedBytesMax = (rate * savedUs) / 1_000_000 / this.#transfers.size;
-      transfer.isWaiting = false;
-      if (clock.nowUs - requestedAtUs > replicationTimeoutUs(config)) this.#transfers.delete(key);
-      else if (creditBytes < neededBytes + savedBytesMax) earning.push(transfer);
+    this.#dropUnused();
+    // A transfer that is slower than its rate must not hoard credit for a later burst.
+    for (const transfer of this.#transfers.values())
+      setCredit(transfer, Math.min(transfer.creditBytes, turnBytes(transfer, config)));
+    for (const budget of this.#budgets.values()) {
+      budget.senderCount = this.#senderCount(budget.limit);
+      // The savings let a transfer use the whole rate although it sends only once per round trip.
+      budget.earn(elapsedUs, roundTripTimeoutUs(config));
     }
-    for (const [transfer, share] of this.#shares(earning)) {
-      transfer.creditBytes += (Math.min(share, transfer.rate) * elapsedUs) / 1_000_000;
+    for (const transfer of this.#transfers.values()) {
+      draw(transfer, Math.min(transfer.wantedBytes, turnBytes(transfer, config)));
+      transfer.isWaiting = false;
     }
     return true;
   }
 
-  /** Each transfer's bytes per second. The part of this broker's rate that a slow follower leaves goes to the others. */
-  #shares(transfers: readonly Transfer[]): Map<Transfer, number> {
-    const { config } = this.#parts;
-    const metadata = this.#parts.metadata();
-    const shares = new Map(transfers.map((transfer) => [transfer, Infinity]));
-    for (const to of new Set(transfers.map((transfer) => transfer.to))) {
-      const limited = transfers.filter(
-        (one) => one.to === to && rateOf(metadata, "follower", one.log, to) < Infinity,
-      );
-      if (limited.length === 0) continue;
-      const count = new Set([config.id, ...leadersCopyingTo(metadata, to)]).size * limited.length;
-      for (const one of limited) shares.set(one, rateOf(metadata, "follower", one.log, to) / count);
+  /** Returns 0, and makes the transfer wait, unless it may send at least `leastBytes`. */
+  #sendableBytes(transfer: Transfer, leastBytes: number, partBytes: number): number {
+    let bytes = transfer.creditBytes;
+    for (const budget of transfer.budgets) {
+      const room = budget.roomBytes(this.#parts.clock.nowUs, partBytes);
+      if (room < leastBytes && transfer.creditBytes >= leastBytes) budget.isFull = true;
+      bytes = Math.min(bytes, room);
     }
-    const limited = [...shares]
-      .filter(([{ log }]) => rateOf(metadata, "leader", log, config.id) < Infinity)
-      .sort(([, a], [, b]) => (a === b ? 0 : a - b));
-    let left = brokerRate(metadata, "leader", config.id);
-    for (const [at, [transfer, followerShare]] of limited.entries()) {
-      const share = Math.min(followerShare, left / (limited.length - at));
-      shares.set(transfer, share);
-      left -= share;
-    }
-    return shares;
+    transfer.isWaiting = bytes < leastBytes;
+    return transfer.isWaiting ? 0 : bytes;
   }
 
-  #lowerRate(log: ReplicaLog, to: NodeId): number {
-    return throttledRate(this.#parts.metadata(), log, this.#parts.config.id, to);
+  /** Null if no rate applies. */
+  #transferOf(log: ReplicaLog, to: NodeId): Transfer | null {
+    const { config, clock, metadata } = this.#parts;
+    const limits = throttleLimits(metadata(), log, config.id, to);
+    const rate = limits[0]?.rate;
+    if (rate === undefined) return null;
+    const budgets = limits.map((limit) => this.#budgetOf(limit));
+    const key = keyOf(log, to);
+    const known = this.#transfers.get(key);
+    const transfer = known?.log === log ? known : { ...NEW_TRANSFER, log, budgets };
+    // Credit from a higher rate would delay the effect of a lower one.
+    if (rate < transfer.rate) transfer.creditBytes = 0;
+    transfer.rate = rate;
+    transfer.budgets = budgets;
+    transfer.requestedAtUs = clock.nowUs;
+    this.#transfers.set(key, transfer);
+    return transfer;
+  }
+
+  #budgetOf(limit: ThrottleLimit): ThrottleBudget {
+    const key = `${limit.side} ${limit.node}`;
+    const budget = this.#budgets.get(key) ?? new ThrottleBudget(limit);
+    budget.changeTo(limit);
+    this.#budgets.set(key, budget);
+    return budget;
+  }
+
+  #senderCount({ side, node }: ThrottleLimit): number {
+    const { config, metadata } = this.#parts;
+    return side === "leader" ? 1 : new Set([config.id, ...leadersCopyingTo(metadata(), node)]).size;
+  }
+
+  #dropUnused(): void {
+    const { clock, config } = this.#parts;
+    const used = new Set<ThrottleBudget>();
+    for (const [key, { budgets, requestedAtUs }] of this.#transfers) {
+      if (clock.nowUs - requestedAtUs > replicationTimeoutUs(config)) this.#transfers.delete(key);
+      else for (const budget of budgets) used.add(budget);
+    }
+    for (const [key, budget] of this.#budgets) if (!used.has(budget)) this.#budgets.delete(key);
   }
 }
 
-/** The lower of the rates that apply while a follower is out of sync, in bytes per second; Infinity if none does. */
-export function throttledRate(
-  metadata: ClusterMetadata,
-  place: Place,
-  leader: NodeId,
-  follower: NodeId,
-): number {
-  if (metadata.dynamicConfigs === undefined) return Infinity;
-  const sent = rateOf(metadata, "leader", place, leader);
-  return Math.min(sent, rateOf(metadata, "follower", place, follower));
+const NEW_TRANSFER = {
+  rate: 0,
+  creditBytes: 0,
+  neededBytes: 1,
+  wantedBytes: 0,
+  isWaiting: false,
+  requestedAtUs: 0,
+};
+
+/** A turn lasts for a tick, or until the next batch or snapshot is paid for. */
+function turnBytes({ budgets, neededBytes }: Transfer, { tickUs }: BrokerConfig): number {
+  return Math.max(neededBytes, Math.min(...budgets.map((budget) => budget.bytesIn(tickUs))));
+}
+
+/** Raises a transfer's credit toward this amount, as far as all its budgets can pay. */
+function draw(transfer: Transfer, upToBytes: number): void {
+  const { budgets, creditBytes } = transfer;
+  const availableBytes = Math.min(...budgets.map((budget) => budget.creditBytes));
+  setCredit(transfer, Math.max(creditBytes, Math.min(upToBytes, creditBytes + availableBytes)));
+}
+
+function setCredit(transfer: Transfer, bytes: number): void {
+  for (const budget of transfer.budgets) budget.creditBytes -= bytes - transfer.creditBytes;
+  transfer.creditBytes = bytes;
 }
 
 const keyOf = ({ key }: ReplicaLog, to: NodeId): string => `${key} ${to}`;
-
-/** The running brokers that lead a partition in which this follower is throttled and out of sync. */
-function leadersCopyingTo(metadata: ClusterMetadata, follower: NodeId): NodeId[] {
-  return [...metadata.partitions.values()]
-    .filter(({ replicas, isr }) => replicas.includes(follower) && !isr.includes(follower))
-    .filter((of) => isAlive(metadata, of.leader) && isListed(metadata, "follower", of, follower))
-    .map(({ leader }) => leader);
-}
-
-/** A broker's bytes per second if the topic lists its replica as throttled; otherwise Infinity. */
-function rateOf(metadata: ClusterMetadata, side: Side, place: Place, node: NodeId): number {
-  return isListed(metadata, side, place, node) ? brokerRate(metadata, side, node) : Infinity;
-}
-
-function brokerRate(metadata: ClusterMetadata, side: Side, node: NodeId): number {
-  const of = (broker: string): string | undefined =>
-    dynamicConfigsOf(metadata, "broker", broker)[`${side}.replication.throttled.rate`];
-  return Number(of(String(node)) ?? of("") ?? Infinity);
-}
-
-/** Saves parsing a topic's lists for every message. */
-const LISTS = new WeakMap<TopicMetadata, Record<Side, "all" | ReadonlySet<string>>>();
-
-function isListed({ topics }: ClusterMetadata, side: Side, place: Place, node: NodeId): boolean {
-  const topic = topics.get(place.topic);
-  if (topic?.otherOptions === undefined) return false;
-  const lists = LISTS.get(topic) ?? {
-    leader: listOf(topic, "leader"),
-    follower: listOf(topic, "follower"),
-  };
-  LISTS.set(topic, lists);
-  const list = lists[side];
-  return list === "all" || list.has(`${place.partition}:${node}`);
-}
-
-function listOf({ otherOptions }: TopicMetadata, side: Side): "all" | ReadonlySet<string> {
-  const text = otherOptions?.[`${side}.replication.throttled.replicas`] ?? "";
-  const list = parseThrottledReplicas(text) ?? [];
-  return list === "all" ? list : new Set(list.map(({ partition, node }) => `${partition}:${node}`));
-}
+const sumOf = (sizes: readonly number[]): number => sizes.reduce((sum, size) => sum + size, 0);

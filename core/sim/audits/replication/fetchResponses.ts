@@ -1,7 +1,7 @@
 /** Checks a broker's responses to the fetches of followers and consumers against its logs. */
 import { nodeName } from "../../../base/format.ts";
 import type { Broker, ReplicaLog } from "../../../broker/index.ts";
-import { throttledRate } from "../../../broker/replicas/throttle.ts";
+import { throttledRate } from "../../../metadata/throttleLimits.ts";
 import { NO_TOPIC_ID, partitionKey, topicOfId } from "../../../metadata/index.ts";
 import type { PartitionKey } from "../../../metadata/index.ts";
 import { ErrorCode, errorName } from "../../../wire/index.ts";

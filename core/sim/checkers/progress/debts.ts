@@ -27,7 +27,7 @@ import {
   STABLE_OFFSET_ADVANCES,
   WRITES_ACKNOWLEDGED,
 } from "../rules.ts";
-import { throttledRate } from "../../../broker/replicas/throttle.ts";
+import { throttledRate } from "../../../metadata/throttleLimits.ts";
 import { replicationTimeoutUs } from "../../../broker/timeouts.ts";
 import { isEnding } from "../../../broker/transactions/transitions.ts";
 

@@ -5,7 +5,7 @@ import type { Broker, BrokerInput, BrokerOutput, PeerMessage } from "../../../br
 import { generationOfMember, memberId, nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import { isObsolete } from "../../../broker/multiraft/membershipPlan.ts";
 import { RUNNING_GROUPS_PER_TICK } from "../../../broker/multiraft/groupScheduler.ts";
-import { throttledRate } from "../../../broker/replicas/throttle.ts";
+import { throttledRate } from "../../../metadata/throttleLimits.ts";
 import { mayVoteAlone } from "../../../metadata/raftGroup.ts";
 import { maxElectionTicksOf } from "../../../raft/config.ts";
 import type { Message, RawNode } from "../../../raft/index.ts";
