@@ -98,6 +98,10 @@ export interface CopyRecordsRequest {
   readonly tombstonesEnd: Offset;
   /** Changes whenever the leader removes tombstones. */
   readonly removalId: number;
+  /** The leader's log was compacted up to this offset when it read `records`. Absent before release 0.8.0. */
+  readonly compactedTo?: Offset;
+  /** The origin of the pieces that the member has acknowledged in this term, which it forgets in a restart. */
+  readonly acknowledged?: { readonly removalId: number; readonly compactedTo: Offset };
   /** Whole batches; empty if the leader only queries the next offset. */
   readonly records: Uint8Array;
 }
@@ -106,6 +110,8 @@ export interface CopyRecordsResponse {
   readonly api: "copyRecords";
   readonly group: number;
   readonly nextOffset: Offset;
+  /** The lowest `compactedTo` of the pieces on the member's disk; absent if it has none. */
+  readonly compactedTo?: Offset;
 }
 
 /** Replaces the heartbeats of all quiescent Raft groups that the sender leads and the receiver follows. */

@@ -266,7 +266,8 @@ export class Fetch {
     // Compaction has merged several batches, and the follower has only some of the original ones.
     const isInside = !log.isBoundary(fetchOffset);
     const isOutside = fetchOffset < firstOffset || fetchOffset > logEndOffset;
-    if (!isEpochEndKnown || isInside || isOutside || led.missesTombstones(replicaId, fetchOffset)) {
+    const missesTombstones = led.missesTombstones(replicaId, fetchOffset, requested.compactedTo);
+    if (!isEpochEndKnown || isInside || isOutside || missesTombstones) {
       return rejected(ErrorCode.OFFSET_OUT_OF_RANGE, firstOffset);
     }
     const end = this.#readableEnd(log, replicaId);
@@ -347,17 +348,11 @@ export class Fetch {
   }
 
   #updateFollower(replica: NodeId, { request, states }: WaitingFetch): void {
-    for (const [at, { fetchOffset }] of request.partitions.entries()) {
+    for (const [at, { fetchOffset, compactedTo }] of request.partitions.entries()) {
       const state = itemAt(states, at);
       // A diverging log acknowledges nothing (KIP-595).
       if (state.kind !== "readable" || state.led === null) continue;
-      if (fetchOffset === state.log.firstOffset) {
-        const follower = required(
-          state.led.followers.get(replica),
-          "only a follower's fetch is readable",
-        );
-        follower.copiesSince = state.log.tombstoneRemoval;
-      }
+      state.led.fetchAccepted(replica, fetchOffset, compactedTo);
       this.#isr.followerFetched(state.led, replica, fetchOffset, request.replicaEpoch);
     }
   }
@@ -553,6 +548,7 @@ export class Fetch {
     }
     const { topic, topicId, partition } = requested;
     const { log } = state;
+    const compactedTo = compactedToOf(state, request.replicaId);
     return {
       topic,
       topicId,
@@ -569,6 +565,7 @@ export class Fetch {
         request.isolationLevel === READ_COMMITTED && {
           abortedTransactions: abortedTransactionsOf(fetched),
         }),
+      ...(compactedTo !== undefined && compactedTo > 0 && { compactedTo }),
       ...(state.kind === "redirected" ? { preferredReadReplica: state.replica } : {}),
     };
   }
@@ -594,6 +591,13 @@ function itemAt<Item>(items: readonly Item[], at: number): Item {
 /** Whether a follower's fetch also waits for the partitions that it omits, or for a throttle. */
 function mustPoll({ request, states }: WaitingFetch): boolean {
   return request.isPartial === true || states.some((state) => "allowedBytes" in state);
+}
+
+/** Only a follower outside the ISR can be in the middle of a copy. */
+function compactedToOf(state: FetchState, replicaId: NodeId | -1): Offset | undefined {
+  if (replicaId === -1 || state.kind !== "readable" || state.led === null) return undefined;
+  const { metadata, followers } = state.led;
+  return metadata.isr.includes(replicaId) ? undefined : followers.get(replicaId)?.compactedTo;
 }
 
 /** Consumers that predate KIP-392 must read from the leader. */

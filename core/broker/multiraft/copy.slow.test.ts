@@ -75,7 +75,7 @@ describe.each(["kept", "expired", "compacted"] as const)("with %s records", (pol
     const sent = watch(cluster);
     failOver(cluster);
     const { baseOffset } = headerOf(piecesIn(sent)[0]!.records);
-    if (policy !== "compacted") expect(baseOffset).toBe(logEndOffset);
+    expect(baseOffset).toBe(logEndOffset);
     cluster.expectCaughtUp();
   });
 
@@ -102,8 +102,7 @@ describe.each(["kept", "expired", "compacted"] as const)("with %s records", (pol
       losePieces(cluster, false);
       cluster.expectCaughtUp();
       const { baseOffset } = headerOf(piecesIn(sent)[0]!.records);
-      // The member cannot tell whether the leader has removed tombstones in the meantime.
-      if (policy !== "compacted") expect(baseOffset).toBe(logEndOffset);
+      expect(baseOffset).toBe(logEndOffset);
     },
   );
 

@@ -1,11 +1,15 @@
+import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
-import type { CopyRecordsRequest } from "../../wire/index.ts";
+import type { CopyRecordsRequest, CopyRecordsResponse } from "../../wire/index.ts";
 import { FIRST_OFFSET, ReplicaLog } from "../replicas/replicaLog.ts";
 import type { SegmentFlusher } from "../segments/segmentFlusher.ts";
 import type { PartitionSnapshot } from "../storage/partitionSnapshot.ts";
 import { batchesOf } from "./logSnapshot.ts";
 
 export type CopyFlusher = Pick<SegmentFlusher, "flushNow" | "discardIncoming" | "remove">;
+
+/** The leader's state under which a copy was last known to be valid. */
+type CopyOrigin = Required<Pick<CopyRecordsRequest, "term" | "removalId" | "compactedTo">>;
 
 /** Fixed because they only delay the next attempt after one has filled the disk. */
 const BACKOFF_US = { first: 5_000_000, longest: 60_000_000 };
@@ -22,7 +26,8 @@ const BACKOFF_US = { first: 5_000_000, longest: 60_000_000 };
 export class IncomingCopy {
   readonly #log: ReplicaLog;
   readonly #flusher: CopyFlusher;
-  #last = { term: 0, correlationId: 0, removalId: 0 };
+  /** The last request, with the lowest `compactedTo` since the copy began; null until the first one. */
+  #last: (CopyOrigin & { readonly correlationId: number }) | null = null;
   /** The last attempt that filled the disk; null if there is none. */
   #failure: {
     readonly endOffset: Offset;
@@ -37,10 +42,13 @@ export class IncomingCopy {
 
   /** Stores a piece from the current leader. Returns false if the request is a duplicate or was overtaken. */
   receive(request: CopyRecordsRequest, correlationId: number): boolean {
-    const { term, removalId } = request;
-    if (term === this.#last.term && correlationId <= this.#last.correlationId) return false;
-    if (!this.#canResume(request)) this.#restart(request);
-    this.#last = { term, correlationId, removalId };
+    const { term, removalId, acknowledged } = request;
+    if (term === this.#last?.term && correlationId <= this.#last.correlationId) return false;
+    const origin = this.#last ?? { term, removalId: 0, compactedTo: FIRST_OFFSET, ...acknowledged };
+    const resumes = this.#canResume(request, origin);
+    if (!resumes) this.#restart(request);
+    const lowest = Math.min(request.compactedTo ?? 0, resumes ? origin.compactedTo : Infinity);
+    this.#last = { term, correlationId, removalId, compactedTo: offset(lowest) };
     const { incoming } = this.#log;
     if (incoming === null) return true;
     for (const batch of batchesOf(incoming, request.records)) {
@@ -50,13 +58,24 @@ export class IncomingCopy {
     return true;
   }
 
-  #canResume(request: CopyRecordsRequest): boolean {
-    const end = this.#log.incoming?.logEndOffset;
-    if (end === undefined || end < request.firstOffset || end > request.endOffset) return false;
-    // Otherwise the copy may hold a value whose tombstone the leader no longer has.
-    const { term, removalId } = this.#last;
-    const isSameSource = term === request.term && removalId === request.removalId;
-    return isSameSource || end >= request.tombstonesEnd;
+  /** False if the copy may hold a record whose tombstone or marker the leader no longer has. */
+  #canResume(request: CopyRecordsRequest, origin: CopyOrigin): boolean {
+    const { incoming, logEndOffset } = this.#log;
+    if (incoming === null) return false;
+    const end = incoming.logEndOffset;
+    if (end < request.firstOffset || end > request.endOffset) return false;
+    const isSameSource = origin.term === request.term && origin.removalId === request.removalId;
+    if (isSameSource || end >= request.tombstonesEnd) return true;
+    const hasOwnRecords = incoming.flushed.continuesLog && logEndOffset > FIRST_OFFSET;
+    if (hasOwnRecords || incoming.producers.transactions.open.size > 0) return false;
+    return origin.compactedTo >= request.tombstonesEnd;
+  }
+
+  /** For the response. Until a piece is on disk, a crash may bring back the copy that this one has replaced. */
+  get origin(): Pick<CopyRecordsResponse, "compactedTo"> {
+    const { incoming } = this.#log;
+    const hasPiece = incoming !== null && incoming.flushedEndOffset > incoming.firstOffset;
+    return hasPiece && this.#last !== null ? { compactedTo: this.#last.compactedTo } : {};
   }
 
   #restart({ firstOffset, tombstonesEnd, endOffset }: CopyRecordsRequest): void {

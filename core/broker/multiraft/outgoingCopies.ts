@@ -1,4 +1,5 @@
 import { NO_BYTES } from "../../base/bytes.ts";
+import { offset } from "../../base/ids.ts";
 import type { NodeId, Offset, Term } from "../../base/ids.ts";
 import { lacksSpace } from "../../metadata/diskShortage.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
@@ -21,10 +22,24 @@ interface Parts extends Pick<BrokerContext, "config" | "clock" | "out"> {
   readonly metadata: () => ClusterMetadata;
 }
 
+/** How far compaction had got in the leader's log at some time. */
+interface Source {
+  readonly removalId: number;
+  readonly compactedTo: Offset;
+}
+
+/** The source of a term's first request, because a delayed request may still start the member's copy over. */
+interface Origin {
+  readonly term: Term;
+  source: Source;
+  isAcknowledged: boolean;
+}
+
 interface Copy {
   readonly log: ReplicaLog;
   readonly to: NodeId;
   readonly term: Term;
+  readonly origin: Origin;
   /** The offset up to which the snapshot relies on segments. */
   endOffset: Offset;
   /** When Raft last requested the snapshot, as it does at every heartbeat response. */
@@ -32,7 +47,7 @@ interface Copy {
   state:
     | { readonly kind: "idle" }
     | { readonly kind: "ready"; readonly nextOffset: Offset }
-    | { readonly kind: "reading"; readonly ticket: ReadTicket; readonly removal: TombstoneRemoval }
+    | { readonly kind: "reading"; readonly ticket: ReadTicket; readonly source: Source }
     | { readonly kind: "sent"; readonly id: number; readonly isPiece: boolean; atUs: number };
 }
 
@@ -50,6 +65,8 @@ export class OutgoingCopies {
   /** By group and node. The copy that has waited longest is first. */
   readonly #copies = new Map<string, Copy>();
   readonly #removalIds = new WeakMap<TombstoneRemoval, number>();
+  /** By log and node. They outlast a copy whose member is down. */
+  readonly #origins = new WeakMap<ReplicaLog, Map<NodeId, Origin>>();
   #lastRemovalId = 0;
   #logs = new Set<ReplicaLog>();
 
@@ -109,22 +126,46 @@ export class OutgoingCopies {
     const key = keyOf(log.group, to);
     const known = this.#copies.get(key);
     const state = known?.term === term ? known.state : IDLE;
-    const copy = { log, to, term, endOffset, wantedAtUs: this.#parts.clock.nowUs, state };
+    const origin = this.#originOf(log, to, term);
+    const copy = { log, to, term, origin, endOffset, wantedAtUs: this.#parts.clock.nowUs, state };
     this.#copies.set(key, copy);
     this.#logs.add(log);
     const isDone = state.kind === "ready" && state.nextOffset >= endOffset;
     // If Raft requests the snapshot again, the member may have lost the copy in a restart.
-    if (isDone) copy.state = IDLE;
-    else if (state.kind === "idle") this.#send(copy, NO_BYTES);
+    if (isDone) {
+      copy.state = IDLE;
+      this.#origins.get(log)?.delete(to);
+    } else if (state.kind === "idle") this.#send(copy, NO_BYTES);
     return isDone;
   }
 
-  responded(from: NodeId, id: number, { group, nextOffset }: CopyRecordsResponse): void {
+  #originOf(log: ReplicaLog, to: NodeId, term: Term): Origin {
+    const origins = this.#origins.get(log) ?? new Map<NodeId, Origin>();
+    this.#origins.set(log, origins);
+    const known = origins.get(to);
+    if (known?.term === term) return known;
+    const origin = { term, source: this.#sourceOf(log), isAcknowledged: false };
+    origins.set(to, origin);
+    return origin;
+  }
+
+  #sourceOf({ tombstoneRemoval, flushed }: ReplicaLog): Source {
+    const removalId = this.#removalIds.get(tombstoneRemoval) ?? ++this.#lastRemovalId;
+    this.#removalIds.set(tombstoneRemoval, removalId);
+    return { removalId, compactedTo: flushed.compactedTo };
+  }
+
+  responded(from: NodeId, id: number, response: CopyRecordsResponse): void {
+    const { group, nextOffset, compactedTo } = response;
     const key = keyOf(group, from);
     const copy = this.#copies.get(key);
     // The response to a retry counts too.
     if (copy?.state.kind !== "sent" || id < copy.state.id) return;
     copy.state = { kind: "ready", nextOffset };
+    const { origin } = copy;
+    const lowest = Math.min(origin.source.compactedTo, compactedTo ?? Infinity);
+    origin.source = { ...origin.source, compactedTo: offset(lowest) };
+    origin.isAcknowledged = compactedTo !== undefined;
     this.#copies.delete(key);
     this.#copies.set(key, copy);
     this.run();
@@ -168,8 +209,9 @@ export class OutgoingCopies {
       }
       if (copy.state.kind !== "reading" || copy.state.ticket.result === "waiting") continue;
       // A piece that predates a removal may hold a value whose tombstone is gone.
-      const isCurrent = copy.state.removal === copy.log.tombstoneRemoval;
-      this.#send(copy, isCurrent ? copy.state.ticket.result : NO_BYTES);
+      const { source } = copy.state;
+      if (source.removalId !== this.#sourceOf(copy.log).removalId) this.#send(copy, NO_BYTES);
+      else this.#send(copy, copy.state.ticket.result, source);
     }
   }
 
@@ -181,18 +223,25 @@ export class OutgoingCopies {
     if (allowedBytes === 0) return;
     const maxBytes = Math.min(config.fetchMaxBytes, allowedBytes);
     const ticket = reader.request(log, from, endOffset, maxBytes);
-    copy.state = { kind: "reading", ticket, removal: log.tombstoneRemoval };
+    copy.state = { kind: "reading", ticket, source: this.#sourceOf(log) };
   }
 
-  #send(copy: Copy, read: Uint8Array): void {
+  #send(copy: Copy, read: Uint8Array, source = this.#sourceOf(copy.log)): void {
     const { out, clock, throttle } = this.#parts;
-    const { log, to, term, endOffset, state } = copy;
+    const { log, to, term, origin, endOffset, state } = copy;
     const records = this.#isLearner(log, to) ? throttle.admittedRecords(log, to, read) : read;
     const { group, firstOffset, tombstoneRemoval } = log;
-    const removalId = this.#removalIds.get(tombstoneRemoval) ?? ++this.#lastRemovalId;
-    this.#removalIds.set(tombstoneRemoval, removalId);
-    const source = { firstOffset, endOffset, tombstonesEnd: tombstoneRemoval.endOffset, removalId };
-    const id = out.sendRequest(to, { api: "copyRecords", group, term, ...source, records });
+    const id = out.sendRequest(to, {
+      api: "copyRecords",
+      group,
+      term,
+      firstOffset,
+      endOffset,
+      tombstonesEnd: tombstoneRemoval.endOffset,
+      ...source,
+      ...(origin.isAcknowledged && { acknowledged: origin.source }),
+      records,
+    });
     if (state.kind === "sent") state.atUs = clock.nowUs;
     else copy.state = { kind: "sent", id, isPiece: records.length > 0, atUs: clock.nowUs };
   }

@@ -472,7 +472,12 @@ export class RaftPartitions {
       this.#receiving.delete(group);
       // After a restart, applying the entries that follow the snapshot would discard the copy.
       if (group.state.log.incoming !== null) group.snapshots.take();
-      this.#parts.out.respond(origin, { api: "copyRecords", group: group.group, nextOffset });
+      this.#parts.out.respond(origin, {
+        api: "copyRecords",
+        group: group.group,
+        nextOffset,
+        ...group.state.copy?.origin,
+      });
     }
   }
 

@@ -169,7 +169,8 @@ function bodyOf(message: PeerMessage): RaftMessage | Request | Response {
   }
 }
 
-const hasOptionalFields = ({ api }: Values): boolean => api === "brokerHeartbeat" || api === "join";
+const hasOptionalFields = ({ api }: Values): boolean =>
+  api === "brokerHeartbeat" || api === "join" || api === "copyRecords";
 
 const withoutNulls = (values: Values): Values =>
   Object.fromEntries(Object.entries(values).filter(([, value]) => value !== null));

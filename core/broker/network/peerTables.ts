@@ -1,3 +1,4 @@
+import { assert } from "../../base/assert.ts";
 import { ENTRY_FIELDS, MESSAGE_FIELDS } from "../../raft/messageCodec.ts";
 import { alterPartitionReassignments } from "../../wire/apis/alterPartitionReassignments.ts";
 import { createPartitions } from "../../wire/apis/createPartitions.ts";
@@ -13,6 +14,7 @@ import { writeTxnMarkers } from "../../wire/apis/transactions/writeTxnMarkers.ts
 import type {
   BrokerHeartbeatRequest,
   CopyRecordsRequest,
+  CopyRecordsResponse,
   JoinRequest,
   JoinResponse,
   QuiescentGroup,
@@ -61,7 +63,14 @@ const copyRecords = {
   tombstonesEnd: int64,
   removalId: int64,
   records: bytes,
+  compactedTo: optional(0, int64),
+  acknowledged: optional(1, struct({ removalId: int64, compactedTo: int64 })),
 } satisfies Record<keyof Omit<CopyRecordsRequest, "api">, Layout>;
+const copyRecordsResponse = {
+  group: int32,
+  nextOffset: int64,
+  compactedTo: optional(0, int64),
+} satisfies Record<keyof Omit<CopyRecordsResponse, "api">, Layout>;
 const quiescentGroup = {
   group: int32,
   term: int64,
@@ -83,7 +92,10 @@ export const PEER_APIS: Readonly<Record<string, PeerApi>> = {
   diskStatus: { request: {}, response: {} },
   ...Object.fromEntries(
     Object.entries({
-      fetch: { ...fetch, request: { fields: { ...fetch.request.fields, isPartial: bool } } },
+      fetch: {
+        request: { fields: { ...withCompactedTo(fetch.request.fields), isPartial: bool } },
+        response: { fields: withCompactedTo(fetch.response.fields) },
+      },
       produce: forwarded(produce),
       createTopics: {
         ...createTopics,
@@ -105,7 +117,7 @@ export const PEER_APIS: Readonly<Record<string, PeerApi>> = {
       { request: inOneVersion(request.fields), response: inOneVersion(response.fields) },
     ]),
   ),
-  copyRecords: { request: copyRecords, response: { group: int32, nextOffset: int64 } },
+  copyRecords: { request: copyRecords, response: copyRecordsResponse },
   groupHeartbeat: {
     request: { groups: list(struct(quiescentGroup)) },
     response: { rejectedGroups: list(int32) },
@@ -154,6 +166,16 @@ function forwarded({ request, response }: ApiTables): ApiTables {
     request: { fields: { ...request.fields, seenTopics, apiVersion: optional(0, int16) } },
     response,
   };
+}
+
+/** Adds the field to each partition of a fetch, under a tag that is far above Kafka's. Its absence decodes as null. */
+function withCompactedTo(fields: Table): Table {
+  const { partitions } = fields;
+  const type = partitions?.type;
+  const isGrouped = partitions !== undefined && typeof type === "object" && type.kind === "grouped";
+  assert(isGrouped, "a fetch must group its partitions by topic");
+  const items = { ...type.items, compactedTo: optional(100, int64) };
+  return { ...fields, partitions: { ...partitions, type: { ...type, items } } };
 }
 
 /** Each Kafka version has a subset of the fields. Brokers use a single version that has all of them. */

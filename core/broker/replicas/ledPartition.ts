@@ -1,4 +1,4 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { LeaderEpoch, NodeId, Offset } from "../../base/ids.ts";
 import type { PartitionKey, PartitionMetadata } from "../../metadata/clusterMetadata.ts";
@@ -16,10 +16,10 @@ export interface FollowerProgress {
   leaderEndOffsetAtFetch: Offset;
   /** The broker epoch in the last fetch (KIP-903); 0 before the first fetch. */
   brokerEpoch: number;
-  /**
-   * The leader's latest tombstone removal at the time the follower last fetched from the start of the log.
-   */
+  /** The leader's latest tombstone removal that the follower's log is known not to depend on. */
   copiesSince?: TombstoneRemoval;
+  /** See `FetchPartitionResponse.compactedTo`. The leader keeps it for a follower that restarts. */
+  compactedTo?: Offset;
 }
 
 /**
@@ -161,10 +161,30 @@ export class LedPartition {
   }
 
   /** Whether a follower fetching from this offset may hold a value whose tombstone it will never receive. */
-  missesTombstones(replica: NodeId, fetchOffset: Offset): boolean {
+  missesTombstones(
+    replica: NodeId,
+    fetchOffset: Offset,
+    compactedTo: Offset | null = null,
+  ): boolean {
     const { firstOffset, tombstoneRemoval } = this.log;
     if (fetchOffset <= firstOffset || fetchOffset >= tombstoneRemoval.endOffset) return false;
-    return this.#followers.get(replica)?.copiesSince !== tombstoneRemoval;
+    const progress = this.#followers.get(replica);
+    if (progress?.copiesSince === tombstoneRemoval) return false;
+    if (compactedTo === null) return true;
+    return (compactedTo || (progress?.compactedTo ?? 0)) < tombstoneRemoval.endOffset;
+  }
+
+  /** Records the origin of a follower's records. Called for an accepted fetch, before its progress changes. */
+  fetchAccepted(replica: NodeId, fetchOffset: Offset, compactedTo: Offset | null = null): void {
+    const { firstOffset, tombstoneRemoval, flushed } = this.log;
+    const progress = required(this.#followers.get(replica), "only a follower's fetch is accepted");
+    const isAtStart = fetchOffset === firstOffset;
+    if (isAtStart || fetchOffset < tombstoneRemoval.endOffset)
+      progress.copiesSince = tombstoneRemoval;
+    // The response to an earlier fetch from the start may still arrive.
+    const earlier = progress.logEndOffset === fetchOffset ? progress.compactedTo : undefined;
+    const known = isAtStart ? (earlier ?? Infinity) : compactedTo || (progress.compactedTo ?? 0);
+    progress.compactedTo = offset(Math.min(known, flushed.compactedTo));
   }
 
   /** A reassignment adds and removes followers. */

@@ -144,7 +144,7 @@ describe("a follower of hundreds of partitions of one leader", () => {
 function listedAfter(received: object): number[] {
   const followed = [0, 1].map((partition) => ({
     log: new ReplicaLog("orders", partition),
-    metadata: { leader: 1, leaderEpoch: 1 },
+    metadata: { leader: 1, leaderEpoch: 1, isr: [1] },
   }));
   const fetches: FetchRequest[] = [];
   const fetcher = new ReplicaFetcher({

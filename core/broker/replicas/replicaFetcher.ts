@@ -11,7 +11,7 @@ import { waitsPerFullFetch } from "./fullFetches.ts";
 import type { Busy } from "./partitionChanges.ts";
 import type { FollowedPartition } from "./partitions.ts";
 import { appendToReplica, restartReplica, truncateReplica } from "./replica.ts";
-import { storedBatch } from "./replicaLog.ts";
+import { FIRST_OFFSET, storedBatch } from "./replicaLog.ts";
 import type { ReplicaLog } from "./replicaLog.ts";
 
 /** The leader's latest epoch that does not exceed the follower's, and where it ends in the leader's log. */
@@ -49,6 +49,12 @@ interface LeaderFetch {
   unsettled?: Busy<ReplicaLog>;
 }
 
+/** The `compactedTo` of a log's last response, which refers to offsets that an unclean election may reuse. */
+interface CopyOrigin {
+  readonly compactedTo: Offset;
+  readonly uncleanEpoch: LeaderEpoch | undefined;
+}
+
 /** The number of timed-out fetches to remember, because a round trip can take longer than the timeout. */
 const SENT_KEPT = 32;
 
@@ -73,6 +79,9 @@ const FETCH_RESPONSE_BYTES_MAX = 10_485_760;
 export class ReplicaFetcher {
   readonly #context: PartitionsContext;
   readonly #fetches = new Map<NodeId, LeaderFetch>();
+  readonly #origins = new WeakMap<ReplicaLog, CopyOrigin>();
+  /** The WAL record that last discarded a log which the leader would accept again after a fetch from the start. */
+  #discardSequence = 0;
 
   constructor(context: PartitionsContext) {
     this.#context = context;
@@ -83,7 +92,7 @@ export class ReplicaFetcher {
    */
   run(brokerEpoch: number): void {
     const { clock, config, partitions, wal } = this.#context;
-    if (wal.isOnReserve) return;
+    if (wal.isOnReserve || wal.durableSequence < this.#discardSequence) return;
     for (const [leader, followed] of partitions.followed) {
       const fetch = this.#fetchOf(leader);
       const isNewLeader = config.followAtOnce === true && this.#hasNewEpoch(leader, fetch);
@@ -114,9 +123,15 @@ export class ReplicaFetcher {
       if (followed === null) continue;
       if (received.errorCode === ErrorCode.NONE) this.#handlePartition(followed, received);
       else if (received.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-        restartReplica(this.#context, followed.log, received.logStartOffset);
+        this.#restart(followed.log, received.logStartOffset);
       } else this.#backOff(fetch);
     }
+  }
+
+  #restart(log: ReplicaLog, firstOffset: Offset): void {
+    const isInLeadersRange = log.logEndOffset > firstOffset;
+    restartReplica(this.#context, log, firstOffset);
+    if (isInLeadersRange) this.#discardSequence = this.#context.wal.lastSequence;
   }
 
   #isSyncing(leader: NodeId): boolean {
@@ -157,6 +172,7 @@ export class ReplicaFetcher {
         currentLeaderEpoch: metadata.leaderEpoch,
         lastFetchedEpoch: log.lastEpoch,
         maxBytes: config.fetchMaxBytes,
+        ...(!metadata.isr.includes(config.id) && this.#originOf({ metadata, log })),
       };
     });
     const correlationId = out.sendRequest(leader, {
@@ -175,6 +191,14 @@ export class ReplicaFetcher {
     fetch.sent = [...fetch.sent.slice(1 - SENT_KEPT), sent];
     fetch.isInFlight = true;
     fetch.untilUs = clock.nowUs + fetchTimeoutUs(config, fetch.lastFetchUs);
+  }
+
+  /** The marker of an open transaction may be gone although the log's sources had compacted past it. */
+  #originOf({ metadata, log }: FollowedPartition): Pick<FetchPartition, "compactedTo"> {
+    if (log.producers.transactions.open.size > 0) return {};
+    const origin = this.#origins.get(log);
+    const isValid = origin !== undefined && origin.uncleanEpoch === metadata.uncleanEpoch;
+    return { compactedTo: isValid ? origin.compactedTo : FIRST_OFFSET };
   }
 
   /**
@@ -236,6 +260,9 @@ export class ReplicaFetcher {
       this.#truncate(followed, received.divergingEpoch);
       return;
     }
+    const { compactedTo = null } = received;
+    if (compactedTo === null) this.#origins.delete(log);
+    else this.#origins.set(log, { compactedTo, uncleanEpoch: followed.metadata.uncleanEpoch });
     // The leader has accepted the fetch offset, so this log matches the leader's up to its end.
     this.#append(log, received.records);
     this.#updateHighWatermark(log, received.highWatermark);

@@ -22,6 +22,7 @@ import { decodePartitionSnapshot } from "./partitionSnapshot.ts";
 /** A member's log once its group's snapshot is restored. */
 interface RestoredLog {
   readonly series: number;
+  readonly hasSegments: boolean;
   readonly endOffset: Offset;
   readonly producers: readonly SequencedBatch[];
 }
@@ -64,25 +65,29 @@ export function* recoverCopies(
 function restoredLog(storage: MemoryStorage): RestoredLog | null {
   const { metadata, data } = storage.snapshot();
   if ((storage.initialState().hardState?.commit ?? NO_INDEX) > metadata.index) return null;
-  if (metadata.index === NO_INDEX) return { series: 0, endOffset: FIRST_OFFSET, producers: [] };
+  if (metadata.index === NO_INDEX)
+    return { series: 0, hasSegments: false, endOffset: FIRST_OFFSET, producers: [] };
   const { segmentsEnd, series, producers, batches } = decodePartitionSnapshot(data);
   const split = splitBatches(batches);
   if (!split.ok || producers === null) return null;
   const last = split.batches.at(-1);
   const endOffset = last === undefined ? segmentsEnd : offset(headerOf(last).lastOffset + 1);
+  const hasSegments = segmentsEnd > FIRST_OFFSET;
   // A log without segments starts over in the first series.
-  return { series: segmentsEnd > FIRST_OFFSET ? series : 0, endOffset, producers };
+  return { series: hasSegments ? series : 0, hasSegments, endOffset, producers };
 }
 
-/** Null unless the segments reach beyond the log, and either continue it or can replace it. */
+/** Null unless the segments either continue the log or can replace it. */
 function* copyOf(
   { log: place, group, series, files, batches, newIndexes }: StoredSegments,
-  { endOffset, producers }: RestoredLog,
+  { endOffset, producers, hasSegments }: RestoredLog,
   continuesLog: boolean,
 ): Steps<ReplicaLog | null> {
   const [first, last] = [batches[0], batches.at(-1)];
   if (place === null || first === undefined || last === undefined) return null;
-  if (last.lastOffset < endOffset || (continuesLog && first.baseOffset !== endOffset)) return null;
+  if (continuesLog && first.baseOffset !== endOffset) return null;
+  // These may be the files of a log that a snapshot has replaced.
+  if (!hasSegments && last.lastOffset < endOffset) return null;
   const copy = new ReplicaLog(place.topic, place.partition, place.topicId);
   copy.group = group;
   copy.series = series;

@@ -63,6 +63,11 @@ export interface FetchPartition {
   /** The epoch of the fetcher's last record (KIP-595); -1 skips the check. */
   readonly lastFetchedEpoch: LeaderEpoch | -1;
   readonly maxBytes: number;
+  /**
+   * Not part of Kafka's protocol. The `compactedTo` of the last response, or 0 if the follower knows none. Null or
+   * absent if the follower is in sync, or if its log ends within a transaction.
+   */
+  readonly compactedTo?: Offset | null;
 }
 /** The fetched batches. Check both the top-level error and that of each partition. */
 export interface FetchResponse {
@@ -99,6 +104,8 @@ export interface FetchPartitionResponse {
   readonly currentLeader: CurrentLeader | null;
   /** The follower that the consumer should read from instead (KIP-392); -1 or absent for the leader. */
   readonly preferredReadReplica?: NodeId | -1;
+  /** Not part of Kafka's protocol. All of the follower's records come from logs that were compacted this far. */
+  readonly compactedTo?: Offset | null;
 }
 
 /** By name up to version 12, by id from 13 on (KIP-516). */

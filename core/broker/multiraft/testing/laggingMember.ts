@@ -24,14 +24,14 @@ export const POLICIES = {
   },
 };
 
-/** A partition in "raft" mode with a member that will need several pieces to catch up. */
+/** A partition, by default in "raft" mode, with a member that will need several pieces to catch up. */
 export class LaggingMember extends TransactionalTopic {
   readonly member: number;
   readonly other: number;
   #count = 0;
 
-  constructor(policy: keyof typeof POLICIES, config: Partial<BrokerConfig> = {}) {
-    const options = { "replication.mode": "raft", "segment.bytes": "400", ...POLICIES[policy] };
+  constructor(policy: keyof typeof POLICIES, config: Partial<BrokerConfig> = {}, mode = "raft") {
+    const options = { "replication.mode": mode, "segment.bytes": "400", ...POLICIES[policy] };
     super(options, { ...SIZES, ...config });
     this.runMs(500);
     const followers = this.ids.filter((id) => id !== this.leader);
