@@ -111,6 +111,8 @@ export class Fetch {
   readonly #waiting: WaitingRequests<WaitingFetch>;
   /** For each follower that sends partial fetches, the partitions of which it lacks records. */
   readonly #lacking = new Map<NodeId, Busy<LedPartition>>();
+  /** Only a follower's latest fetch gets throttled records, because it may discard the responses to the others. */
+  readonly #latest = new Map<number, FetchRequest>();
   /** The brokers as of the last call of `completePending`. */
   #nodes: ClusterMetadata["nodes"] | null = null;
 
@@ -180,7 +182,10 @@ export class Fetch {
       unknown,
       bytesMax: Math.min(request.maxBytes, RESPONSE_BYTES_MAX),
     };
-    if (request.replicaId !== -1) this.#updateFollower(request.replicaId, pending);
+    if (request.replicaId !== -1) {
+      this.#latest.set(request.replicaId, request);
+      this.#updateFollower(request.replicaId, pending);
+    }
     this.#respondOrWait(pending);
   }
 
@@ -205,6 +210,7 @@ export class Fetch {
   #check(
     { origin, request, rack }: Pick<PendingFetch, "origin" | "request" | "rack">,
     requested: FetchPartition,
+    isWithheld = false,
   ): FetchState {
     const { sessionId } = request;
     const { topic, partition, currentLeaderEpoch } = requested;
@@ -216,7 +222,7 @@ export class Fetch {
     if (typeof found === "number") return rejected(found);
     return request.replicaId === -1
       ? this.#checkConsumer(found, this.#endOf(found.log, request), rack, requested)
-      : this.#checkFollower(found, request.replicaId, requested);
+      : this.#checkFollower(found, request.replicaId, requested, isWithheld);
   }
 
   #checkConsumer(
@@ -254,6 +260,7 @@ export class Fetch {
     { log, led }: ServedLog,
     replicaId: NodeId,
     requested: FetchPartition,
+    isWithheld = false,
   ): FetchState {
     if (!led?.followers.has(replicaId)) return rejected(ErrorCode.UNKNOWN_LEADER_EPOCH);
     const { fetchOffset, lastFetchedEpoch } = requested;
@@ -270,6 +277,7 @@ export class Fetch {
     if (!isEpochEndKnown || isInside || isOutside || missesTombstones) {
       return rejected(ErrorCode.OFFSET_OUT_OF_RANGE, firstOffset);
     }
+    if (isWithheld) return { kind: "readable", log, end: fetchOffset, led, allowedBytes: 0 };
     const end = this.#readableEnd(log, replicaId);
     if (fetchOffset >= end || this.#holdsHighWatermark(led, replicaId))
       return { kind: "readable", log, end, led };
@@ -370,16 +378,12 @@ export class Fetch {
         state.led !== null &&
         requested.fetchOffset === this.#endOf(state.log, request);
       if (isSame && isStillAtEnd) return state;
-      const next = this.#check(pending, requested);
+      const isThrottled = "allowedBytes" in state && state.allowedBytes !== Infinity;
+      const isWithheld = isThrottled && this.#latest.get(request.replicaId) !== request;
+      const next = this.#check(pending, requested, isWithheld);
       // The fetch offset and any disk read refer to a topic that has since been deleted.
       const isReplaced = "log" in state && "log" in next && state.log.topicId !== next.log.topicId;
-      if (isReplaced) return rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-      if (!("allowedBytes" in state) || next.kind !== "readable") return next;
-      // Once a later fetch has caught up, this one would repeat the records without a throttle.
-      const { fetchOffset } = requested;
-      const follower = next.led?.followers.get(request.replicaId as NodeId);
-      const isOvertaken = fetchOffset < (follower?.logEndOffset ?? 0);
-      return isOvertaken ? { ...next, end: fetchOffset, allowedBytes: 0 } : next;
+      return isReplaced ? rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) : next;
     });
   }
 

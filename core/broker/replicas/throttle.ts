@@ -136,6 +136,9 @@ export class Throttle {
       // The savings let a transfer use the whole rate although it sends only once per round trip.
       budget.earn(elapsedUs, roundTripTimeoutUs(config));
     }
+    // Credit that pays for no batch yet goes to whichever transfer is first, or it would lie idle in all of them.
+    for (const transfer of this.#transfers.values())
+      if (transfer.creditBytes < transfer.neededBytes) setCredit(transfer, 0);
     for (const transfer of this.#transfers.values()) {
       draw(transfer, Math.min(transfer.wantedBytes, turnBytes(transfer, config)));
       transfer.isWaiting = false;

@@ -66,8 +66,8 @@ class Move extends MovingTopics {
     this.alter(-1, { [`${side}.replication.throttled.rate`]: rate });
   }
 
-  begin(): void {
-    const replicas = [nodeId(TARGET)];
+  begin(to = [TARGET]): void {
+    const replicas = to.map(nodeId);
     const partitions = this.#numbers.map((partition) => ({ topic: "a", partition, replicas }));
     responseTo(this, { api: "alterPartitionReassignments", timeoutMs: 5_000, partitions });
   }
@@ -169,6 +169,14 @@ test("a transfer that a slow disk holds back does not save up credit", () => {
   const gapsUs = move.sent.slice(1).map(({ atUs }, at) => atUs - move.sent[at]!.atUs);
   expect(move.sent.length).toBeGreaterThan(10);
   expect(Math.max(...gapsUs)).toBeLessThan(300_000);
+});
+
+test("the fetches that a follower has replaced get no records", () => {
+  const move = new Move("isr", ledBy(50), {}, 200);
+  move.limit("leader", RATE / 4);
+  move.begin([1, TARGET]);
+  move.secondsToMove(["a"]);
+  expect(move.sent.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)).toBe(200 * BATCH_BYTES);
 });
 
 test("snapshots, which cannot be split, take turns", () => {
