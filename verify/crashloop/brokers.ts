@@ -39,7 +39,7 @@ export async function crashBrokers(options: BrokerLoopOptions): Promise<void> {
       : crashes(network, folder, chance));
     let load: Load | undefined;
     try {
-      const started = (load = await Load.start(network.direct, mode));
+      const started = (load = await Load.start(network.direct, mode, cluster.segmentBytes));
       for (const end = rounds + ROUNDS_PER_CLUSTER; rounds < end && !options.isOver(rounds);) {
         showProgress(`${rounds} rounds`);
         // Every fourth fault strikes while the cluster is still recovering from the last one.

@@ -148,6 +148,8 @@ export async function crashes(
   const faults = FAULTS.flat();
   let rounds = 0;
   return {
+    // With smaller ones, creating files saturates the disk, and a wiped broker copies more slowly than the producers write.
+    segmentBytes: 100_000,
     async next() {
       await sleep(chance.below(CALM_MS_MAX));
       const fault = faults[rounds++ % faults.length]!;

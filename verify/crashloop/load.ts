@@ -9,8 +9,6 @@ import type { Probe } from "./replicas.ts";
 
 const TOPIC = "orders";
 const PARTITIONS = 6;
-/** Small enough that segments and their indexes roll over. */
-const CONFIGS = [{ name: "segment.bytes", value: "5000" }];
 /** Some records are long enough to be written without a copy, and checksummed with SIMD. */
 const LONG_EVERY = 10;
 const LONG_BYTES = 2_500;
@@ -35,12 +33,19 @@ export class Load {
     this.#prober = new Cluster(brokers);
   }
 
-  static async start(brokers: readonly string[], mode: ReplicationMode): Promise<Load> {
+  static async start(
+    brokers: readonly string[],
+    mode: ReplicationMode,
+    segmentBytes: number,
+  ): Promise<Load> {
     const load = new Load(brokers);
     await createTopics(load.#cluster, [TOPIC], {
       partitionCount: PARTITIONS,
       replicationFactor: brokers.length,
-      configs: [...CONFIGS, { name: "replication.mode", value: mode }],
+      configs: [
+        { name: "segment.bytes", value: `${segmentBytes}` },
+        { name: "replication.mode", value: mode },
+      ],
     });
     load.#sending = Array.from({ length: PRODUCERS }, (_, at) => load.#produce(at));
     return load;
