@@ -5,8 +5,6 @@ import { root } from "../install.mjs";
 import { buildOnce } from "./buildOnce.mjs";
 import { bundleModules } from "./bundlePackage.mjs";
 
-export { buildOnce };
-
 /** The path of a bundled module, by default the `chronik` command. `name` is relative to `core/host`. */
 export async function bundled(name: string = "chronik"): Promise<string> {
   return join(await bundledPackage(), "dist/host", `${name}.js`);

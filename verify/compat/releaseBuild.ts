@@ -3,7 +3,7 @@ import { copyFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { extract, readReleases } from "../../scripts/build/releases.mjs";
-import { buildOnce } from "../../scripts/build/testBundle.ts";
+import { buildOnce } from "../../scripts/build/buildOnce.mjs";
 import { root } from "../../scripts/install.mjs";
 
 const BUNDLE = `import { bundleModules } from "./scripts/build/bundlePackage.mjs"; await bundleModules(process.argv[1]);`;
