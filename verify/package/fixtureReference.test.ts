@@ -17,6 +17,7 @@ const METHODS = methodsOf(Cluster.prototype).toSorted();
 test("every method of the fixture has a doc comment", () => {
   const files = readdirSync(join(root, "e2e/fixture")).map((name) => `fixture/${name}`);
   const source = ["screen.ts", ...files].map(read).join("\n");
-  const documented: readonly string[] = source.match(/(?<=\*\/\n {2}(?:async )?)\w+(?=[(<])/g) ?? [];
+  const documented: readonly string[] =
+    source.match(/(?<=\*\/\n {2}(?:async )?)\w+(?=[(<])/g) ?? [];
   expect(METHODS.filter((name) => !documented.includes(name))).toEqual([]);
 });
