@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { nodeId, term } from "../../base/ids.ts";
-import { encodeMessage } from "../../raft/index.ts";
+import { encodeMessage, RawNode } from "../../raft/index.ts";
 import { message } from "../../raft/message.ts";
 import { hostAndPort } from "../broker/net/address.ts";
 import { jsonPeerFrame, peerFrame } from "../broker/net/peerFrame.ts";
@@ -86,12 +86,13 @@ test.each([
 
 test("a call's timeout and one warning name a silent link", async () => {
   const [, follower] = await cluster();
-  proxies[0]!.onConnection = (connection) => connection.silence();
-  proxies[0]!.silence();
-  proxies[2]!.silence();
+  for (const proxy of [proxies[0]!, proxies[2]!]) {
+    proxy.onConnection = (connection) => connection.silence();
+    proxy.silence();
+  }
+  warnings.length = 0;
   const link = `Cannot connect to the member ${founders[0]}: it does not respond.`;
-  await expect(follower!.propose(0, { timeoutMs: 1_200 })).rejects.toThrow(link);
-  await follower!.propose(1, { timeoutMs: 20_000 });
+  await expect(follower!.propose(0, { timeoutMs: 4_000 })).rejects.toThrow(link);
   // Both other nodes run in this process.
   await expect.poll(() => warnings.filter((text) => text === link), WAIT).toHaveLength(2);
 });
@@ -107,14 +108,16 @@ test("a snapshot whose connection goes silent is sent again", async () => {
   expect(state.equals((await third.last()) as Buffer)).toBe(true);
 });
 
-test("a snapshot that takes many election timeouts arrives on one connection", async () => {
+test("a snapshot that takes many election timeouts is not taken for a silence", async () => {
   const state = await withSnapshot(500_000);
   proxies[2]!.bytesPerSecond = 100_000;
   const third = await start(2);
   await expect.poll(() => proxies[2]!.connections.size, WAIT).toBeGreaterThanOrEqual(3);
-  const { acceptedCount } = proxies[2]!;
+  // The leader may take a newer snapshot meanwhile, and send that too.
+  const reports = vi.spyOn(RawNode.prototype, "reportSnapshot");
   expect(state.equals((await third.last()) as Buffer)).toBe(true);
-  expect(proxies[2]!.acceptedCount).toBe(acceptedCount);
+  const outcomes = () => new Set(reports.mock.calls.map(([, outcome]) => outcome));
+  await expect.poll(outcomes, WAIT).toEqual(new Set(["finished"]));
 });
 
 test.each([

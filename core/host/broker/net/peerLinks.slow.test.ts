@@ -69,6 +69,8 @@ async function start(id: number, options: Partial<BrokerOptions> = {}): Promise<
 
 async function startAll(options: Partial<BrokerOptions> = {}): Promise<void> {
   await Promise.all(IDS.map(async (id) => (await start(id, options)).ready));
+  // A broker may have found another one unreachable that was slow to start.
+  for (const { lines } of brokers.values()) lines.length = 0;
 }
 
 const healthOf = (id: number) => brokers.get(id)!.monitor.health;
@@ -93,7 +95,7 @@ function dial(
 
 test("an address that leads to another broker is named once on both ends, until it is right", async () => {
   proxies[1]!.target = direct(3);
-  const [first, third] = await Promise.all([start(1), start(3)]);
+  const [third, first] = [await start(3), await start(1)];
   await Promise.all([first.ready, third.ready]);
   const wrong = `${proxied(2)}, the address of n2, leads to n3.`;
   await expect.poll(() => healthOf(3).warnings().join(), WAIT).toContain("n1 reached n3");
