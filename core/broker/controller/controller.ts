@@ -215,7 +215,7 @@ export class Controller {
    */
   #raiseMetadataVersion(): void {
     if (!this.isReady) return;
-    // A broker whose disk is being replaced returns by itself, with the release that it had.
+    // A broker whose disk is being replaced rejoins automatically, and still runs its earlier release.
     const brokers = [...this.#metadata.nodes.values()].filter(
       ({ state, isReplacing }) => state !== "removed" || isReplacing === true,
     );

@@ -255,7 +255,7 @@ test("a quiescent leader resumes before it changes its group, but not if nothing
   const group = groupOf(cluster, 1);
   group.leadership.areMembersCurrent = false;
   expect(typesSentIn(cluster, 2 * ELECTION_US)).toEqual(["groupHeartbeat"]);
-  // A committed command would resume the group by itself.
+  // A committed command would also resume the group.
   group.metadata = { ...group.metadata, transferee: nodeId(2) };
   group.leadership.areMembersCurrent = false;
   cluster.run(2 * ELECTION_US);

@@ -220,9 +220,11 @@ export class Transport {
       if (payload.length === 0) return;
       const packet = decodePacket(payload);
       if (typeof packet === "object" && "error" in packet) return void socket.destroy();
-      // The earlier connection has ended for the sender, even if it never closes here.
-      if (this.#incoming.get(id) !== socket) this.#host.disconnected(id);
-      this.#incoming.set(id, socket);
+      if (this.#incoming.get(id) !== socket) {
+        // The earlier connection has ended for the sender, even if it never closes here.
+        this.#host.disconnected(id);
+        this.#incoming.set(id, socket);
+      }
       this.#deliver(from, packet, socket);
     };
   }

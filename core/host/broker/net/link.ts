@@ -30,7 +30,7 @@ export interface LinkProtocol<Message> {
   readonly silenceLimitMs: number;
   /** Undefined if unknown. */
   addressOf(peer: number): string | undefined;
-  /** Connects, and calls `accepted` once the handshake has shown that no other node than the peer is there. */
+  /** Connects, and calls `accepted` once the handshake has succeeded and has named no other responder. */
   connect(peer: number, address: string, accepted: (acknowledges: boolean) => void): Socket;
   encode(message: Message): readonly Uint8Array[];
   /** Called once when an outage reaches the silence limit. */
