@@ -14,18 +14,24 @@ export interface News extends WorldEvent {
   readonly followsFault?: boolean;
 }
 
-interface Result extends News {
+/** An event that stays news until the next action. */
+export interface Result extends News {
+  /** Stays the same while a fold grows, and when the same thing happens again. */
+  readonly key: string;
+}
+
+interface Unfolded extends Result {
   readonly fold: Fold | undefined;
 }
 
 /** Collects the events that stay news until the next action. */
 export class Results {
   /** Oldest first, and keyed by their subjects, so that their number does not grow with time. */
-  readonly #results = new Map<string, Result>();
-  #folded: readonly News[] | null = null;
+  readonly #results = new Map<string, Unfolded>();
+  #folded: readonly Result[] | null = null;
 
   /** Has one item for a change to many partitions. */
-  get all(): readonly News[] {
+  get all(): readonly Result[] {
     return (this.#folded ??= folded([...this.#results.values()]));
   }
 
@@ -37,7 +43,7 @@ export class Results {
     const fold = event.kind === "commandApplied" ? foldOf(event.command, context) : undefined;
     const key = (isAboutState(news) && state) || subjectOf(news, fold);
     this.#results.delete(key);
-    this.#results.set(key, { ...news, fold });
+    this.#results.set(key, { ...news, key: fold?.key ?? key, fold });
     this.#folded = null;
   }
 }
@@ -60,12 +66,11 @@ function subjectOf({ node, event, view }: News, fold: Fold | undefined): string 
   }
 }
 
-function folded(results: readonly Result[]): News[] {
-  const lines = new Map<string | number, Result[]>();
+function folded(results: readonly Unfolded[]): Result[] {
+  const lines = new Map<string, Unfolded[]>();
   for (const one of results) {
-    const key = one.fold?.key ?? one.id;
-    if (lines.has(key)) lines.get(key)!.push(one);
-    else lines.set(key, [one]);
+    if (lines.has(one.key)) lines.get(one.key)!.push(one);
+    else lines.set(one.key, [one]);
   }
   return [...lines.values()].map((line) => {
     const last = line.at(-1)!;
@@ -95,10 +100,12 @@ type Rank = (typeof RANKS)[number];
 export const mainNews = (news: readonly News[]): News | undefined => byImportance(news).at(-1);
 
 /** Sorts the most important event last. */
-export function byImportance(news: readonly News[]): News[] {
-  const weight = (one: News): number => RANKS.indexOf(rankOf(one) ?? "progress");
-  return news.toSorted((a, b) => weight(a) - weight(b) || a.id - b.id);
+export function byImportance<One extends News>(news: readonly One[]): One[] {
+  return news.toSorted((a, b) => weightOf(a) - weightOf(b) || a.id - b.id);
 }
+
+/** The greater, the more the event matters to the user. */
+export const weightOf = (news: News): number => RANKS.indexOf(rankOf(news) ?? "progress");
 
 export const isDisaster = (news: News): boolean => rankOf(news) === "disaster";
 

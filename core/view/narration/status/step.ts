@@ -8,7 +8,7 @@ import type { RichText, Tone } from "../../model/text.ts";
 import { actionOf } from "../events/actionEventView.ts";
 import { partitionNoun } from "../richText.ts";
 import { Results } from "./results.ts";
-import type { News } from "./results.ts";
+import type { News, Result } from "./results.ts";
 
 type Event = WorldEvent["event"];
 type ActionTaken = Extract<Event, { kind: "actionTaken" }>;
@@ -38,7 +38,7 @@ export class Step {
   }
 
   /** Empty during the setup. */
-  get results(): readonly News[] {
+  get results(): readonly Result[] {
     return this.#results.all;
   }
 
