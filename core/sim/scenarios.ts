@@ -46,6 +46,26 @@ const THREE_BROKERS: Scenario = {
   run: firstVisit,
 };
 
+/** The Lab of a first visit. Every partition has a record, so any failover has one to keep. */
+const FAILOVER: Scenario = {
+  name: "failover",
+  title: "Three brokers with records",
+  group: "Kafka",
+  about: "Send a record, kill its leader, and watch the record survive.",
+  seed: 1042,
+  viewAtUs: null,
+  run: scripted(
+    cluster(),
+    at("2s", "createTopic orders partitionCount=3"),
+    at(
+      "2400ms",
+      "produce orders 0 key=a value=1",
+      "produce orders 1 key=b value=2",
+      "produce orders 2 key=c value=3",
+    ),
+  ),
+};
+
 /**
  * Shows an isolated former leader with two uncommitted entries, a broker that lost power during a write, and
  * a follower whose slow fsync delays an acks=all produce request. Only the default seed shows all three at
@@ -253,6 +273,7 @@ const PAPER: readonly Scenario[] = [
 /** The built-in scenarios. The first one is the default. */
 export const SCENARIOS: readonly Scenario[] = [
   THREE_BROKERS,
+  FAILOVER,
   ...PAPER,
   largerCluster(
     5,
