@@ -34,6 +34,7 @@ import {
   quorumView,
   TruncatedEntries,
 } from "./cluster/logView.ts";
+import { NodeChanges } from "./cluster/nodeChanges.ts";
 import { cutViews, linkViews, nodeView, writeView } from "./cluster/nodeView.ts";
 import { cached, Memos } from "./memo.ts";
 import type { Members } from "./cluster/nodeView.ts";
@@ -102,6 +103,7 @@ export class Projector {
   readonly #raft = new RaftFold();
   readonly #truncated = new TruncatedEntries();
   readonly #recent = new RecentEntries();
+  readonly #nodeChanges = new NodeChanges();
   readonly #topic = new TopicHistory();
   readonly #flights = new FlightViews();
   /** Cached by identity: an interrupted write is replaced by a new object. */
@@ -219,6 +221,7 @@ export class Projector {
       if (!isFollowed) continue;
       this.#truncated.observe(event, event.id === this.#step.startId);
       this.#recent.observe(event, this.#step, context);
+      this.#nodeChanges.observe(event, this.#step, context);
       this.#writeLabels.observe(event, context);
       this.#raft.observe(event, context.followed);
       context.observe(event);
@@ -426,9 +429,11 @@ export class Projector {
       registration,
       context,
     );
-    return this.#isFactual && state === "stopped"
-      ? { ...view, isStopUnexplained: true as const }
-      : view;
+    return {
+      ...view,
+      ...this.#nodeChanges.of(view),
+      ...(this.#isFactual && state === "stopped" && { isStopUnexplained: true as const }),
+    };
   }
 
   #hashOf(metadata: ClusterMetadata): string {
