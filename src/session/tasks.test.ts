@@ -51,6 +51,20 @@ test("a canceled or failed worker is replaced, and its late results are ignored"
   expect(terminated()).toEqual([true, true, false]);
 });
 
+test("a queue stops listening to a worker that it has passed on", () => {
+  const { workers, log, run } = setUp();
+  const first = run("a");
+  workers[0]!.respond("1");
+  run("b");
+  first.add(TASK, (result: string) => log.push(`c=${result}`));
+  workers[0]!.respond("2");
+  expect(log).toEqual(["a=1", "b=2"]);
+  run("d");
+  workers[0]!.dispatchEvent(new Event("error"));
+  workers[1]!.respond("3");
+  expect(log).toEqual(["a=1", "b=2", "failed", "c=3"]);
+});
+
 test("busy workers are not shared, and only a few stay alive afterward", () => {
   const { workers, run, terminated } = setUp();
   for (let at = 0; at < WORKERS_MAX + 2; at++) run("a");
