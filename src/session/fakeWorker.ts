@@ -11,6 +11,7 @@ type Listener = (event: WorkerEvents["message"]) => void;
 export class FakeWorker implements WorkerLike {
   terminated = false;
   #listener: Listener | null = null;
+  #lastId = 0;
   readonly #session = new Session(
     (message) => this.emit(structuredClone(message)),
     createWorld,
@@ -29,12 +30,13 @@ export class FakeWorker implements WorkerLike {
   }
 
   postMessage(message: Parameters<WorkerLike["postMessage"]>[0]): void {
+    this.#lastId = message.id;
     this.#session.receive(structuredClone(message));
   }
 
   /** Simulates up to an exact time, which playback cannot do. */
   advance(toUs: number): void {
-    this.#session.receive({ id: 0, command: { kind: "advance", toUs } });
+    this.#session.receive({ id: this.#lastId, command: { kind: "advance", toUs } });
   }
 
   work(): void {

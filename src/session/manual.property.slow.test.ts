@@ -38,7 +38,7 @@ function playByHand(seed: number): string[] {
         ...(hooks.onEvent && { onEvent: (event) => [events.push(event), hooks.onEvent!(event)] }),
       }),
   );
-  playhead.followed = raftGroup;
+  playhead.follow(raftGroup);
   const replay = playhead.open();
   finish(playhead.run(replay, START.viewAtUs!));
   const kinds: string[] = [];

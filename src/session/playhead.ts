@@ -18,7 +18,7 @@ import type { Notice } from "./protocol.ts";
 import { Replay } from "./replay.ts";
 import type { Explain } from "./replay.ts";
 import type { Roles } from "./scriptedRun.ts";
-import type { Trail } from "./trail.ts";
+import { Trail } from "./trail.ts";
 
 /** Work that can be interrupted after each step. */
 export type Steps = Generator<undefined, undefined>;
@@ -35,6 +35,17 @@ interface Details {
   readonly lookedAt: LookedAt;
 }
 
+/** The source of the displayed state. */
+type Position =
+  /** No run has been simulated yet. */
+  | { readonly kind: "empty" }
+  /** During a command, the world's time may differ from the displayed time. */
+  | { readonly kind: "world"; readonly replay: Replay }
+  /** After going back, until a world has caught up with the keyframe. */
+  | { readonly kind: "exactKeyframe"; readonly keyframe: ExactKeyframe }
+  /** During a drag, and after a canceled command. The picture may omit details. */
+  | { readonly kind: "nearbyKeyframe"; readonly picture: Picture };
+
 /** Scrubbing shows the exact state if it takes at most this many events to simulate. */
 const SCRUB_EVENTS_MAX = 400;
 /** A replay keeps exact keyframes before this many of its last actions. */
@@ -44,38 +55,31 @@ const STEPS_KEPT_US = 15_000_000;
 /** A world that is this far past a question may have dropped history that a replay would still have. */
 const REPLAY_AFTER_US = 10_000_000;
 
-/**
- * The displayed time, and the worlds that are simulated to show it. While scrubbing, after going back and after a canceled
- * command, only a stored view exists; a world is simulated up to that time when one is needed.
- */
+/** The displayed time, and the worlds that are simulated to show it. Without a world there, one is simulated when it is needed. */
 export class Playhead {
-  readonly replays = new ReplayCache();
   readonly roles: Roles = new WeakMap();
   readonly #branches: Branches;
   readonly #narration: Narration;
   readonly #createWorld: CreateWorld;
+  readonly #replays = new ReplayCache();
+  #position: Position = { kind: "empty" };
   /** The state last sent to the page; null before a run's first frame. */
-  #shown: Picture | null = null;
+  #sent: Picture | null = null;
   /**
    * The page's latest view, possibly from the previous run. New views reuse its objects wherever they are
    * equal.
    */
   #known: WorldView | null = null;
-  /** The world at the playhead. During a command its time may differ from the displayed time. */
-  replay: Replay | null = null;
-  /** The keyframe that is shown while the world at the playhead is still being simulated. */
-  #ahead: ExactKeyframe | null = null;
   /** The steps that are known on the current branch. */
-  trail: Trail | null = null;
-  /** The session resets this when a new command starts. */
-  progress: WorkProgress | null = null;
+  #trail: Trail | null = null;
+  #progress: WorkProgress | null = null;
   /** The world of the compared branch. */
   #compared: Replay | null = null;
   /** The partition whose Raft group new worlds follow. */
-  followed: string | null = null;
+  #followed: string | null = null;
   #details: Details = { inspected: null, lookedAt: { disk: null, partition: null } };
-  /** The outcome of the last command. It is cleared once a frame has reported it. */
-  notice: Notice | null = null;
+  /** The outcome of the last command, until a frame reports it. */
+  #notice: Notice | null = null;
 
   constructor(branches: Branches, narration: Narration, createWorld: CreateWorld) {
     this.#branches = branches;
@@ -83,8 +87,23 @@ export class Playhead {
     this.#createWorld = createWorld;
   }
 
+  /** The world at the playhead; null while a keyframe is shown instead. */
+  get replay(): Replay | null {
+    return this.#position.kind === "world" ? this.#position.replay : null;
+  }
+
   get nowUs(): number {
-    return this.replay?.nowUs ?? this.#shown?.view.nowUs ?? 0;
+    const position = this.#position;
+    switch (position.kind) {
+      case "empty":
+        return 0;
+      case "world":
+        return position.replay.nowUs;
+      case "exactKeyframe":
+        return position.keyframe.picture.view.nowUs;
+      case "nearbyKeyframe":
+        return position.picture.view.nowUs;
+    }
   }
 
   get inPast(): boolean {
@@ -94,70 +113,121 @@ export class Playhead {
 
   /** Two worlds in the same state give the same view if they were created with the same key. */
   get viewKey(): string {
-    return JSON.stringify([this.followed, this.#details]);
+    return JSON.stringify([this.#followed, this.#details]);
   }
 
   /** Whether the world has yet to reach the exact keyframe that is shown. */
   get isBehind(): boolean {
-    return this.#ahead !== null;
+    return this.#position.kind === "exactKeyframe";
   }
 
   /** Whether the picture has all of its details. */
   get isExact(): boolean {
-    return this.replay !== null || isEqual(this.#ahead?.details, this.#details);
+    const position = this.#position;
+    if (position.kind !== "exactKeyframe") return position.kind === "world";
+    return isEqual(position.keyframe.details, this.#details);
+  }
+
+  get progress(): WorkProgress | null {
+    return this.#progress;
   }
 
   /** The state to display now. */
   picture(): Picture | null {
-    if (this.#ahead !== null) {
-      const { picture } = this.#ahead;
-      return this.isExact ? picture : { ...picture, view: { ...picture.view, ...LEFT_OUT } };
+    const position = this.#position;
+    switch (position.kind) {
+      case "empty":
+        return null;
+      case "world":
+        if (this.#known !== null) position.replay.shows(this.#known);
+        return position.replay.picture();
+      case "exactKeyframe": {
+        const { picture } = position.keyframe;
+        return this.isExact ? picture : { ...picture, view: { ...picture.view, ...LEFT_OUT } };
+      }
+      case "nearbyKeyframe":
+        return position.picture;
     }
-    if (this.replay === null) return this.#shown;
-    if (this.#known !== null) this.replay.shows(this.#known);
-    return this.replay.picture();
   }
 
   /** Records the state that was sent to the page. */
-  show(picture: Picture): void {
-    this.#shown = picture;
+  noteSent(picture: Picture): void {
+    this.#sent = picture;
     this.#known = picture.view;
+  }
+
+  /** Null when a new command starts. */
+  noteProgress(progress: WorkProgress | null): void {
+    this.#progress = progress;
+  }
+
+  /** Sets the outcome that the next frame reports. */
+  notify(notice: Notice | null): void {
+    this.#notice = notice;
+  }
+
+  refuse(message: string): undefined {
+    this.notify({ kind: "refused", message });
+  }
+
+  takeNotice(): Notice | null {
+    const notice = this.#notice;
+    this.#notice = null;
+    return notice;
+  }
+
+  /** The known steps of this unit on the current branch. Only one unit's steps are kept. */
+  trailOf(unit: string): Trail {
+    const { actions } = this.#branches.current.run;
+    return this.#trail?.isOf(unit, actions)
+      ? this.#trail
+      : this.keepTrail(new Trail(unit, actions));
+  }
+
+  keepTrail(trail: Trail): Trail {
+    this.#trail = trail;
+    return trail;
   }
 
   /** Discards all worlds and creates one at time 0. */
   open(): Replay {
     this.clear();
-    this.replay = this.#startReplay(this.#branches.current);
-    return this.replay;
+    const replay = this.#startReplay(this.#branches.current);
+    this.#position = { kind: "world", replay };
+    return replay;
   }
 
   clear(): void {
-    this.replays.clear();
-    this.#shown = null;
-    this.#ahead = null;
-    this.trail = null;
-    this.replay = null;
+    this.#replays.clear();
+    this.#position = { kind: "empty" };
+    this.#sent = null;
+    this.#trail = null;
     this.#compared = null;
-    this.progress = null;
+    this.#progress = null;
   }
 
   /** Abandons an unfinished seek, so that the playhead stays at the displayed time. */
   dropUnfinished(): void {
-    const [replay, shown] = [this.replay, this.#shown];
-    if (replay === null || shown === null) return;
-    if (replay.nowUs !== shown.view.nowUs || replay.traceHash() !== shown.traceHash)
-      this.replay = null;
+    const [replay, picture] = [this.replay, this.#sent];
+    if (replay === null || picture === null) return;
+    if (replay.nowUs !== picture.view.nowUs || replay.traceHash() !== picture.traceHash)
+      this.#position = { kind: "nearbyKeyframe", picture };
+  }
+
+  /** Selects the partition whose Raft group new worlds follow, or with null the metadata group. */
+  follow(partition: string | null): void {
+    this.#followed = partition;
   }
 
   inspect(what: Inspected | null): void {
     this.#details = { ...this.#details, inspected: what };
-    for (const replay of this.replays.all) replay.inspect(what);
+    for (const replay of this.#replays.all) replay.inspect(what);
   }
 
   lookAt(what: Partial<LookedAt>): void {
     const lookedAt = { ...this.#details.lookedAt, ...what };
     this.#details = { ...this.#details, lookedAt };
-    for (const replay of this.replays.all) replay.lookAt(lookedAt);
+    for (const replay of this.#replays.all) replay.lookAt(lookedAt);
   }
 
   /** Returns the world at the playhead, simulating it first if only a stored view exists. */
@@ -182,22 +252,14 @@ export class Playhead {
     const known = keyframes.exact(run.actions, toUs);
     const keyframe = known.find(({ details }) => isEqual(details, this.#details)) ?? known[0];
     if (keyframe === undefined) return yield* this.seek(toUs);
-    this.#showAhead(keyframe);
+    this.#position = { kind: "exactKeyframe", keyframe };
   }
 
   /** Shows the end of the branch as another world has simulated it. */
   showEnd(picture: Picture): void {
-    this.#showAhead({
-      picture,
-      actions: this.#branches.current.run.actions,
-      details: this.#details,
-    });
-  }
-
-  #showAhead(keyframe: ExactKeyframe): void {
-    this.replay = null;
-    this.#ahead = keyframe;
-    this.#shown = keyframe.picture;
+    const { actions } = this.#branches.current.run;
+    const keyframe = { picture, actions, details: this.#details };
+    this.#position = { kind: "exactKeyframe", keyframe };
   }
 
   /** Stores a world's present state as an exact keyframe. */
@@ -214,13 +276,11 @@ export class Playhead {
   *scrub(toUs: number): Steps {
     const picture = this.#branches.current.keyframes.nearest(toUs);
     const fromUs = this.#nearest(toUs)?.nowUs ?? 0;
-    if (picture === null || this.replays.eventsIn(toUs - fromUs) <= SCRUB_EVENTS_MAX) {
+    if (picture === null || this.#replays.eventsIn(toUs - fromUs) <= SCRUB_EVENTS_MAX) {
       yield* this.seek(toUs);
       return;
     }
-    this.replay = null;
-    this.#ahead = null;
-    this.#shown = picture;
+    this.#position = { kind: "nearbyKeyframe", picture };
   }
 
   /** A replay stops at the end of the branch, where playback becomes live. */
@@ -245,11 +305,11 @@ export class Playhead {
   /** The other branch's view at the displayed time, or at its end if that is earlier. */
   *compare(other: Branch): Generator<undefined, WorldView> {
     const toUs = Math.min(this.nowUs, other.endUs);
-    if (this.replay === null && !this.isBehind) {
+    if (this.#position.kind === "nearbyKeyframe") {
       const picture = other.keyframes.before(toUs);
       if (picture !== null) return picture.view;
     }
-    const known = this.replays.nearest(other.run.actions, toUs, (replay) => {
+    const known = this.#replays.nearest(other.run.actions, toUs, (replay) => {
       if (replay === this.replay) return false;
       return replay === this.#compared || replay.nowUs === toUs || !this.#isAtBranchEnd(replay);
     });
@@ -263,7 +323,7 @@ export class Playhead {
   *explain(question: Question, explain: Explain): Generator<undefined, Explanation> {
     const { run, endUs } = this.#branches.current;
     const atUs = Math.min(question.atUs, endUs);
-    const [passed] = this.replays.all
+    const [passed] = this.#replays.all
       .filter((one) => one.nowUs >= atUs && one.canFollow(run.actions))
       .filter((one) => one.nowUs > atUs || one.isSettled(run.actions))
       .toSorted((one, other) => one.nowUs - other.nowUs);
@@ -275,7 +335,8 @@ export class Playhead {
     const isSpare = (one: Replay): boolean =>
       one !== this.replay && one !== this.#compared && !this.#isAtBranchEnd(one);
     const replay =
-      this.replays.nearest(run.actions, atUs, isSpare) ?? this.#startReplay(this.#branches.current);
+      this.#replays.nearest(run.actions, atUs, isSpare) ??
+      this.#startReplay(this.#branches.current);
     yield* this.run(replay, atUs);
     return explain(question, replay.explained());
   }
@@ -292,7 +353,7 @@ export class Playhead {
       const branch = along ?? this.#branches.current;
       const { actions } = branch.run;
       const result = replay.runChunk(actions, toUs, watch);
-      this.progress = { atUs: replay.nowUs, toUs };
+      this.#progress = { atUs: replay.nowUs, toUs };
       // The world has grown, so the cache may need to evict other worlds.
       this.#use(replay);
       const isWanted = replay.isSettled(actions) && branch.keyframes.wants(replay.nowUs);
@@ -314,7 +375,7 @@ export class Playhead {
     if (!replay.isSettled(run.actions)) {
       const isOwn = !this.roles.has(run.actions[appliedActions.length]!);
       if (isOwn && !hasLeft(UNDOS_KEPT)) this.keep("undo", replay);
-    } else if (this.trail?.has(nowUs)) this.keep("step", replay);
+    } else if (this.#trail?.has(nowUs)) this.keep("step", replay);
     else if (!hasLeft(1)) {
       const last = appliedActions.at(-1);
       const followsAction = nowUs - (last?.atUs ?? 0) <= STEPS_KEPT_US;
@@ -328,8 +389,8 @@ export class Playhead {
   #drop({ action, message }: RefusedAction): void {
     const number = this.#branches.current.run.actions.indexOf(action) + 1;
     this.#branches.dropAction(action);
-    const first = this.notice;
-    this.notice =
+    const first = this.#notice;
+    this.#notice =
       first?.kind === "actionRefused"
         ? { ...first, furtherCount: first.furtherCount + 1 }
         : { kind: "actionRefused", number, atUs: action.atUs, message, furtherCount: 0 };
@@ -342,7 +403,7 @@ export class Playhead {
 
   #nearest(us: number): Replay | null {
     const { actions } = this.#branches.current.run;
-    return this.replays.nearest(actions, us, (replay) => {
+    return this.#replays.nearest(actions, us, (replay) => {
       if (replay === this.replay || replay.nowUs === us) return true;
       return replay !== this.#compared && !this.#isAtBranchEnd(replay);
     });
@@ -350,14 +411,13 @@ export class Playhead {
 
   /** A world at time 0 that the playhead does not keep. */
   createReplay(run: Run): Replay {
-    const { followed, roles } = this;
     const replay = new Replay(
       run,
       this.#known,
       this.#narration,
       this.#createWorld,
-      followed,
-      roles,
+      this.#followed,
+      this.roles,
     );
     replay.inspect(this.#details.inspected);
     replay.lookAt(this.#details.lookedAt);
@@ -371,8 +431,7 @@ export class Playhead {
   }
 
   #moveTo(replay: Replay): undefined {
-    this.replay = replay;
-    this.#ahead = null;
+    this.#position = { kind: "world", replay };
     this.#use(replay);
   }
 
@@ -380,7 +439,7 @@ export class Playhead {
     const used = new Set([replay]);
     if (this.replay !== null) used.add(this.replay);
     if (this.#compared !== null) used.add(this.#compared);
-    this.replays.use(used, (other) => this.#isAtBranchEnd(other));
+    this.#replays.use(used, (other) => this.#isAtBranchEnd(other));
   }
 
   /** Worlds at the end of a branch stay cached, so that going live needs no replay. */

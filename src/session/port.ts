@@ -63,7 +63,7 @@ export function openSessionPort(worker: WorkerLike, listener: SessionListener): 
       if (world === null) return;
       if (data.comparison !== null) comparison = compared(comparison, data.comparison, world);
       // A frame of the previous run would be mistaken for the run that is being opened.
-      const isStale = data.commandId !== 0 && data.commandId < lastOpened;
+      const isStale = (data.unfinishedId ?? data.commandId) < lastOpened;
       if (!isStale) listener.frameArrived(data, world, comparison);
     }
   });

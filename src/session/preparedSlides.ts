@@ -4,7 +4,7 @@ import type { Playhead, Steps } from "./playhead.ts";
 import type { Round, SlidePoint } from "./protocol.ts";
 import type { Replay } from "./replay.ts";
 import { RoundRecorder } from "./rounds.ts";
-import { adopt } from "./scriptedRun.ts";
+import { adopt, isOnTheWay, pointOf } from "./scriptedRun.ts";
 
 interface PreparedSlide {
   readonly picture: Picture;
@@ -52,13 +52,12 @@ export class PreparedSlides {
   *#simulate(key: string, point: SlidePoint): Steps {
     const { atUs, movesFromUs = atUs } = point;
     const { roles, viewKey } = this.#playhead;
-    const run = adopt(point, this.#world?.run ?? null, roles);
-    const isOnTheWay =
-      this.#world?.run.options === run.options &&
-      this.#world.viewKey === viewKey &&
-      this.#world.replay.nowUs <= movesFromUs &&
-      this.#world.replay.canFollow(run.actions);
-    const replay = isOnTheWay ? this.#world!.replay : this.#playhead.createReplay(run);
+    const world = this.#world;
+    const run = adopt(point, world?.run ?? null, roles);
+    const continues =
+      world?.viewKey === viewKey &&
+      isOnTheWay(pointOf(world.run, world.replay), { run, atUs: movesFromUs });
+    const replay = continues ? world.replay : this.#playhead.createReplay(run);
     this.#world = { run, replay, viewKey };
     yield* runTo(replay, run.actions, movesFromUs);
     let recorder: RoundRecorder | undefined;

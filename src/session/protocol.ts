@@ -126,8 +126,10 @@ export type FrameMessage = Frame | Progress | ExportedFile | WhyDownload | Failu
 /** The state after a command. */
 export interface Frame {
   readonly kind: "frame";
-  /** The last command that is complete; 0 for the preview sent while the first run opens. */
+  /** The last command that is complete; 0 if there is none. */
   readonly commandId: number;
+  /** Set if this frame is an early result of a command, which a later frame completes. */
+  readonly unfinishedId?: number;
   readonly nowUs: number;
   readonly endUs: number;
   readonly inPast: boolean;

@@ -1,8 +1,10 @@
 /** A world recognizes actions by identity, which a message from the page does not preserve. */
 import { isEqual } from "@chronik/core/base";
 import type { Action, Run } from "@chronik/core/sim";
+import type { RunPoint } from "../lessons/play/rehearsal.ts";
 import type { ActionRole, ScriptedAction } from "../share/script.ts";
 import type { SlidePoint } from "./protocol.ts";
+import type { Replay } from "./replay.ts";
 
 /** The actions that come from a script. */
 export type Roles = WeakMap<Action, ActionRole>;
@@ -16,6 +18,23 @@ export function adopt({ run, script }: SlidePoint, known: Run | null, roles: Rol
   assignRoles(adopted.actions, script, roles);
   return adopted;
 }
+
+/** Whether a run that has taken all of its actions by `from` reaches `to` just by continuing. */
+export function isOnTheWay(from: RunPoint, to: RunPoint): boolean {
+  const taken = from.run.actions;
+  const next = to.run.actions[taken.length];
+  return (
+    from.run.options === to.run.options &&
+    from.atUs <= Math.min(to.atUs, next?.atUs ?? Infinity) &&
+    taken.every((action, at) => action === to.run.actions[at])
+  );
+}
+
+/** The point that a world has reached in a run. */
+export const pointOf = (run: Run, { appliedActions, nowUs }: Replay): RunPoint => ({
+  run: { ...run, actions: appliedActions },
+  atUs: nowUs,
+});
 
 export const withIdentities = (
   actions: readonly Action[],

@@ -28,7 +28,8 @@ describe("opening", () => {
 
   test("the first run sends a preview with its leader before it has finished opening", () => {
     const frames = openPage(firstVisit(1042), null).messages.filter(({ kind }) => kind === "frame");
-    expect(frames).toMatchObject([{ commandId: 0 }, { commandId: 1 }]);
+    expect(frames).toMatchObject([{ commandId: 0, unfinishedId: 1 }, { commandId: 1 }]);
+    expect(frames[1]).not.toHaveProperty("unfinishedId");
     const page = new SessionPage();
     page.send({ kind: "open", run: firstVisit(1042), viewAtUs: null });
     while (!page.messages.some(({ kind }) => kind === "frame")) page.slice();

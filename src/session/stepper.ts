@@ -20,10 +20,7 @@ export class Stepper {
     const playhead = this.#playhead;
     const replay = yield* playhead.ensureReplay();
     const isOfNode = by === "ready" || by === "tick";
-    if (isOfNode && replay.runs(node) !== true) {
-      playhead.notice = { kind: "refused", message: `n${node} is not running.` };
-      return;
-    }
+    if (isOfNode && replay.runs(node) !== true) return playhead.refuse(`n${node} is not running.`);
     const { run, endUs } = this.#branches.current;
     const fromUs = replay.nowUs;
     const limitUs = playhead.inPast ? endUs : Infinity;
@@ -33,8 +30,7 @@ export class Stepper {
       const nextUs = replay.nextAtUs(run.actions);
       if (nextUs === null || nextUs > giveUpUs) {
         const unit = nextUs === null && !isOfNode ? "moment" : by;
-        playhead.notice = { kind: "refused", message: stuckMessage(unit, node) };
-        return;
+        return playhead.refuse(stuckMessage(unit, node));
       }
       yield* playhead.run(replay, Math.min(nextUs, limitUs));
       if (replay.halted) return;
@@ -42,7 +38,7 @@ export class Stepper {
     // At the end of a branch, the time changes even if nothing happens.
     const isStep = by === "moment" ? replay.nowUs < limitUs : replay.stepMark(by, node) !== before;
     if (!isStep) return;
-    this.#trail(by, node).extend(fromUs, replay.nowUs);
+    playhead.trailOf(unitOf(by, node)).extend(fromUs, replay.nowUs);
     playhead.keep("step", replay);
   }
 
@@ -52,7 +48,7 @@ export class Stepper {
     const knownUs =
       by === "event"
         ? playhead.picture()?.view.events.findLast(({ atUs }) => atUs < nowUs)?.atUs
-        : this.#trail(by, node).before(nowUs);
+        : playhead.trailOf(unitOf(by, node)).before(nowUs);
     yield* playhead.returnTo(knownUs ?? (yield* this.#search(by, node, nowUs)));
   }
 
@@ -78,16 +74,9 @@ export class Stepper {
         if (!keyframes.isBurst(stepUs)) playhead.keep("step", replay);
       }
       if (stepUs === null) continue;
-      playhead.trail = trail;
+      playhead.keepTrail(trail);
       return stepUs;
     }
-  }
-
-  #trail(by: StepUnit, node: number): Trail {
-    const { actions } = this.#branches.current.run;
-    const unit = unitOf(by, node);
-    const { trail } = this.#playhead;
-    return (this.#playhead.trail = trail?.isOf(unit, actions) ? trail : new Trail(unit, actions));
   }
 }
 

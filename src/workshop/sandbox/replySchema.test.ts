@@ -50,6 +50,16 @@ describe("replies from the sandbox", () => {
     expect(rejected.map(({ kind }) => kind)).toEqual(["file"]);
   });
 
+  test("keep the command that a preview belongs to", () => {
+    const messages: FrameMessage[] = [];
+    const session = new Session((message) => messages.push(message), createWorld, null);
+    session.receive({ id: 1, command: { kind: "open", run, viewAtUs: null } });
+    session.work(() => messages.some(({ kind }) => kind === "frame"));
+    expect(v.parse(replySchema, { kind: "session", message: messages[0] })).toMatchObject({
+      message: { commandId: 0, unfinishedId: 1 },
+    });
+  });
+
   test("must have the expected shape and a valid run", () => {
     expect(v.is(replySchema, shrinking({ run, verdict }))).toBe(true);
     const invalid = [

@@ -119,6 +119,7 @@ const sessionMessage: v.GenericSchema<unknown, FrameMessage> = v.variant("kind",
   v.object({
     kind: v.literal("frame"),
     commandId: count,
+    unfinishedId: v.exactOptional(count),
     nowUs: count,
     endUs: count,
     inPast: v.boolean(),
@@ -152,7 +153,6 @@ const sessionMessage: v.GenericSchema<unknown, FrameMessage> = v.variant("kind",
     message: v.nullish(
       v.custom<MessageView>((value) => v.is(v.object({ flight: v.object({ id: count }) }), value)),
     ),
-    isIdle: v.optional(v.boolean()),
   }),
 ]);
 
