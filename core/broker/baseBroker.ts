@@ -14,6 +14,7 @@ import type { BrokerConfig } from "./config.ts";
 import type { MetadataRead } from "./consensus/metadataRead.ts";
 import type { FinishedReady, OpenReady } from "./consensus/openReady.ts";
 import type { Mismatch } from "./coordinator/shardState.ts";
+import type { Deadline } from "./deadline.ts";
 import type { Serve } from "./deprecated.ts";
 import type { Transaction } from "./transactions/transaction.ts";
 import type { GroupView } from "./groups/groupView.ts";
@@ -335,6 +336,11 @@ export class BaseBroker {
   /** The produce requests that are waiting for their acks. */
   get pendingProduces(): readonly PendingProduce[] {
     return this.#node?.serving.produce.pending ?? [];
+  }
+
+  /** When this broker, as the controller or a coordinator, ends each broker's session and each open transaction. */
+  get deadlines(): readonly Deadline[] {
+    return this.#node?.deadlines ?? [];
   }
 
   /** The fetch requests that have not been responded to yet. */

@@ -19,6 +19,7 @@ import { KEPT_SEGMENTS_MAX, Snapshots } from "./consensus/snapshots.ts";
 import type { BrokerContext } from "./context.ts";
 import { BrokerLifecycle } from "./controller/brokerLifecycle.ts";
 import { Controller } from "./controller/controller.ts";
+import type { Deadline } from "./deadline.ts";
 import { diskFailure, DiskQueue } from "./outbox.ts";
 import { CatchUp } from "./identity/catchUp.ts";
 import type { DiskGuard } from "./identity/diskGuard.ts";
@@ -191,6 +192,10 @@ export class BrokerNode {
 
   get brokerEpoch(): number | null {
     return this.#lifecycle.brokerEpoch;
+  }
+
+  get deadlines(): readonly Deadline[] {
+    return [...this.#controller.deadlines, ...this.serving.deadlines];
   }
 
   get isCaughtUp(): boolean {

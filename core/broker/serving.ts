@@ -42,6 +42,7 @@ import { Throttle } from "./replicas/throttle.ts";
 import { SegmentFlusher } from "./segments/segmentFlusher.ts";
 import { SegmentReader } from "./segments/segmentReader.ts";
 import type { RaftStore } from "./storage/raftStore.ts";
+import type { Deadline } from "./deadline.ts";
 import type { Transaction } from "./transactions/transaction.ts";
 import type { Verifier } from "./apis/servingContext.ts";
 
@@ -199,6 +200,10 @@ export class Serving {
   /** The transactional ids that this broker coordinates. */
   get transactions(): readonly Transaction[] {
     return this.#transactions?.coordinator.all ?? [];
+  }
+
+  get deadlines(): readonly Deadline[] {
+    return this.#transactions?.coordinator.deadlines ?? [];
   }
 
   /** See `Shards.audit`. */

@@ -58,6 +58,7 @@ export type * from "./model/history.ts";
 export type * from "./model/log.ts";
 export type * from "./model/network.ts";
 export type * from "./model/node.ts";
+export type * from "./model/wait.ts";
 export type * from "./model/partition.ts";
 export type * from "./model/partitionDetail.ts";
 export type * from "./model/raft.ts";

@@ -50,6 +50,7 @@ import type { Scene } from "./narration/status/sentence.ts";
 import { Step } from "./narration/status/step.ts";
 import { timelineView } from "./narration/status/timeline.ts";
 import { decisionsSince } from "./decisions/round.ts";
+import { waitView } from "./waits/waitView.ts";
 import type { WorldSource } from "./source.ts";
 import { EventContext } from "./cluster/eventContext.ts";
 import type { NodeContext } from "./cluster/eventContext.ts";
@@ -272,15 +273,18 @@ export class Projector {
   #project(world: WorldSource, context: EventContext): WorldView {
     const slices = this.#slices(world, context);
     const { heartbeatTicks, tickUs, silentPowerOff, clientRequestTimeoutUs } = world.options;
-    const scene: Scene = {
+    const state = {
       ...slices,
       heartbeatUs: heartbeatTicks * tickUs,
       ...(silentPowerOff && { silenceTimeoutUs: clientRequestTimeoutUs }),
-      configurationOf: (node) => context.configurationOf(node),
-      diskOf: (name) => this.#diskOf(world, name)?.disk ?? null,
+      configurationOf: (node: number) => context.configurationOf(node),
+      diskOf: (name: string) => this.#diskOf(world, name)?.disk ?? null,
     };
+    const wait = this.#isFactual ? null : waitView(world, state);
+    const scene = { ...state, wait };
     return {
       ...slices,
+      wait,
       sentence: this.#sentence(scene, context),
       timeline: context.isManual ? null : timelineView(this.#step, scene),
       suggestion: this.#suggest(scene, context.actionKinds),

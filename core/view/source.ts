@@ -67,6 +67,7 @@ export interface BrokerSource extends Pick<
   | "groups"
 > {
   readonly snapshotSaving?: Broker["snapshotSaving"];
+  readonly deadlines?: Broker["deadlines"];
   readonly outOfService?: string | null;
   readonly repairObstacle?: string | null;
   readonly raft: RaftSource | null;

@@ -26,6 +26,7 @@ import { servesRealClients } from "../config.ts";
 import type { BrokerHeartbeatRequest } from "../../wire/index.ts";
 import { PROPOSALS_PER_STEP_MAX, Proposer } from "../consensus/proposer.ts";
 import type { BrokerContext } from "../context.ts";
+import type { Deadline } from "../deadline.ts";
 import { leaderProposed } from "../event.ts";
 import type { Origin } from "../outbox.ts";
 import { nextForPartition, preferredLeader } from "./elector.ts";
@@ -109,6 +110,16 @@ export class Controller {
   /** Whether a broker's session is open. The controller itself always counts as alive. */
   isAlive(id: NodeId): boolean {
     return id === this.#context.config.id || this.#sessions.get(id)?.hasEnded === false;
+  }
+
+  /** The open sessions of the other brokers. */
+  get deadlines(): readonly Deadline[] {
+    const { id, brokerSessionTimeoutUs: timeoutUs } = this.#context.config;
+    return [...this.#sessions].flatMap(([broker, { heardAtUs, hasEnded }]) =>
+      broker === id || hasEnded
+        ? []
+        : { kind: "brokerSession", broker, atUs: heardAtUs + timeoutUs, timeoutUs },
+    );
   }
 
   /** Proposes the changes that the committed metadata needs. Does nothing if the metadata is unchanged. */

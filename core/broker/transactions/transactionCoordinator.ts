@@ -6,6 +6,7 @@ import type { CoordinatorTopic } from "../coordinator/coordinatorTopic.ts";
 import { partitionOfKey } from "../coordinator/partitionOfKey.ts";
 import { Shards } from "../coordinator/shards.ts";
 import type { Mismatch } from "../coordinator/shardState.ts";
+import type { Deadline } from "../deadline.ts";
 import type { Transaction } from "./transaction.ts";
 import { TRANSACTION_DEFAULTS } from "./transactionConfig.ts";
 import type { TransactionConfig } from "./transactionConfig.ts";
@@ -77,6 +78,23 @@ export class TransactionCoordinator {
     return [...this.#shards.loaded].flatMap((shard) => (shard.isLoading ? [] : shard.all));
   }
 
+  /** An open transaction is aborted by the first periodic check after its timeout. */
+  get deadlines(): readonly Deadline[] {
+    const stepUs = Math.max(1, this.#checkIntervalUs);
+    const nextUs = this.#expiredAtUs + stepUs;
+    return [...this.#shards.loaded].flatMap((shard) =>
+      shard.deadlines.map((one) => {
+        const atUs = nextUs + Math.max(0, Math.ceil((one.atUs - nextUs) / stepUs)) * stepUs - 1;
+        return { ...one, atUs, timeoutUs: one.timeoutUs + atUs - one.atUs };
+      }),
+    );
+  }
+
+  get #checkIntervalUs(): number {
+    const { transactionAbortIntervalMs: intervalMs } = this.#parts.config;
+    return (intervalMs ?? TRANSACTION_DEFAULTS.transactionAbortIntervalMs) * 1_000;
+  }
+
   /** Every partition's shard, or the reason why this broker does not have it. */
   shards(): (TransactionShard | ErrorCode)[] {
     return Array.from({ length: this.topic.partitionCount ?? 0 }, (_, at) => this.#shard(at));
@@ -146,11 +164,9 @@ export class TransactionCoordinator {
   /** Loads new shards and handles timeouts. `expiresNow` skips the wait for the next check of transactions. */
   tick(expiresNow: boolean): void {
     const { clock, config } = this.#parts;
-    const intervalMs =
-      config.transactionAbortIntervalMs ?? TRANSACTION_DEFAULTS.transactionAbortIntervalMs;
     const expirationMs =
       config.transactionalIdExpirationMs ?? TRANSACTION_DEFAULTS.transactionalIdExpirationMs;
-    const isDue = expiresNow || clock.nowUs >= this.#expiredAtUs + intervalMs * 1_000;
+    const isDue = expiresNow || clock.nowUs >= this.#expiredAtUs + this.#checkIntervalUs;
     if (isDue) this.#expiredAtUs = clock.nowUs;
     for (const shard of this.#shards.loaded) {
       if (shard.isLoading && shard.log.isCurrent) shard.load();

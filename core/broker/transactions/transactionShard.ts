@@ -3,6 +3,7 @@ import { decodeRecordBatch, ErrorCode } from "../../wire/index.ts";
 import type { Clock } from "../clock.ts";
 import type { ShardLog } from "../coordinator/shardLog.ts";
 import type { ShardState } from "../coordinator/shardState.ts";
+import type { Deadline } from "../deadline.ts";
 import type { Markers, MarkerSender } from "./markerSender.ts";
 import type { Transaction, TransactionCause } from "./transaction.ts";
 import type { TransactionEvent } from "./transactionEvent.ts";
@@ -95,6 +96,14 @@ export class TransactionShard {
   /** The replicated state of every id. */
   get all(): Transaction[] {
     return [...this.#entries.keys()].flatMap((id) => this.describe(id) ?? []);
+  }
+
+  get deadlines(): Deadline[] {
+    return [...this.#entries].flatMap(([transactionalId, { latest, deadlineUs: atUs }]) =>
+      latest.state === "Ongoing"
+        ? { kind: "transaction", transactionalId, atUs, timeoutUs: latest.timeoutMs * 1_000 }
+        : [],
+    );
   }
 
   /** The replicated state of an id. Once a transaction has ended, it lists only the missing markers. */

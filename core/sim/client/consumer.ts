@@ -122,6 +122,7 @@ export class Consumer implements Program {
       ...(this.#errorCode !== null && { errorCode: this.#errorCode }),
       memberId: this.#member?.memberId ?? "",
       generation: this.#member?.generation ?? -1,
+      ...(this.#member?.heartbeat && { heartbeat: this.#member.heartbeat }),
       assigned: [...this.#positions.values()].map(({ partition, offset: position }) => ({
         partition,
         position,

@@ -9,6 +9,7 @@ import type {
 import type { GroupApi, Reply, RequestFacts } from "./history.ts";
 import { consumerSessionTimeoutMs } from "../run/brokerSettings.ts";
 import type { RunOptions } from "../run/runOptions.ts";
+import type { ConsumerProbe } from "./clientProbe.ts";
 import type { ClientHost } from "./clientSide.ts";
 import {
   assignRanges,
@@ -55,6 +56,7 @@ const HEARTBEATS_PER_SESSION = 3;
  * all partitions first.
  */
 export class GroupMember {
+  heartbeat: ConsumerProbe["heartbeat"];
   readonly #group: string;
   readonly #topic: string;
   readonly #options: RunOptions;
@@ -263,6 +265,7 @@ export class GroupMember {
   #scheduleHeartbeat(): void {
     const round = this.#round;
     const afterUs = Math.floor((this.#sessionTimeoutMs * 1_000) / HEARTBEATS_PER_SESSION);
+    this.heartbeat = { atUs: this.#host.nowUs + afterUs, afterUs };
     this.#host.startTimer(afterUs, () => {
       if (round !== this.#round) return false;
       const request: ClientRequest = { api: "heartbeat", ...this.#identity() };

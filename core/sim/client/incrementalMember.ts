@@ -2,6 +2,7 @@ import type { NodeId } from "../../base/ids.ts";
 import { CoordinatorType, ErrorCode } from "../../wire/index.ts";
 import type { ClientRequest, ResponseOf } from "../../wire/index.ts";
 import type { RunOptions } from "../run/runOptions.ts";
+import type { ConsumerProbe } from "./clientProbe.ts";
 import type { ClientHost } from "./clientSide.ts";
 import { isFatal } from "./groupMember.ts";
 import type { Member, MemberListener } from "./groupMember.ts";
@@ -23,6 +24,7 @@ const LEAVING = -1;
  */
 export class IncrementalMember implements Member {
   readonly memberId: string;
+  heartbeat: ConsumerProbe["heartbeat"];
   readonly #group: string;
   readonly #topic: string;
   readonly #options: RunOptions;
@@ -192,6 +194,7 @@ export class IncrementalMember implements Member {
 
   #heartbeatAfter(afterUs: number): void {
     const round = this.#round;
+    this.heartbeat = { atUs: this.#host.nowUs + afterUs, afterUs };
     this.#host.startTimer(afterUs, () => {
       if (round !== this.#round || this.#isOver) return false;
       this.#heartbeat();

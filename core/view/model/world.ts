@@ -13,6 +13,7 @@ import type { RequestView } from "./request.ts";
 import type { RunDetailView, RunView } from "./run.ts";
 import type { SafetyView } from "./safety.ts";
 import type { SuggestionView } from "./suggestion.ts";
+import type { WaitView } from "./wait.ts";
 import type { WritePathView } from "./writePath.ts";
 
 /**
@@ -29,6 +30,8 @@ export interface WorldView extends BrokerPartView {
   readonly sentence: SentenceView;
   /** Null until the user acts, and in Manual mode, where the sentence sums up each step. */
   readonly timeline?: TimelineView | null;
+  /** The timer that holds up the cluster, if there is one. */
+  readonly wait?: WaitView | null;
   /** @deprecated The page no longer shows suggestions, and they do not cover new features. */
   readonly suggestion: SuggestionView;
   readonly safety: SafetyView;
