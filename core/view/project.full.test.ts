@@ -252,8 +252,9 @@ describe("the view of a run", () => {
       text: `${first} is down`,
     });
     stage.run(6);
-    expect(said(stage.view)).toMatch(
-      new RegExp(`^orders-\\d has a new leader: n\\d. ${first} was no`),
+    expect(said(stage.view)).toContain(`c1 could not reach ${first}.`);
+    expect(stage.view.timeline?.lines.map(({ what }) => plainText(what))).toContainEqual(
+      expect.stringMatching(/^orders-\d has a new leader: n\d\.$/),
     );
     expect(stage.view.suggestion).toMatchObject({ id: "restart" });
   });
@@ -290,9 +291,7 @@ describe("the view of a run", () => {
   test("shows that nothing can be committed without a majority", () => {
     stage.act({ kind: "kill", node: 1 });
     stage.act({ kind: "kill", node: 2 });
-    expect(said(stage.view)).toContain(
-      "Only 1 of 3 nodes is running, so nothing can be committed.",
-    );
+    expect(said(stage.view)).toContain("Only n3 is running, so nothing can be committed.");
     stage.run(4);
     expect(said(stage.view)).toBe(
       "Only n3 is running, so nothing can be committed. 2 of 3 nodes are needed; n1 and n2 are down.",

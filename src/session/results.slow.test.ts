@@ -20,14 +20,14 @@ const MOVE = "addNode; run 3s; admin reassign orders-0 4,2,3";
 
 test.each([
   ["kill n1", /^orders-0 has a new leader: n2\.$/],
-  ["kill n2", /^n[13] is the Raft leader in term 2\.$/],
+  ["kill n2", /^orders-1 has a new leader: n3\.$/],
   ["kill n1; run 5s; restart n1", /^n1 joined three ISRs\.$/],
   ["createTopic b", /^Topic b was created\.$/],
   ["createTopic orders", /TOPIC_ALREADY_EXISTS/],
   ["deleteTopic orders", /^Topic orders was deleted\.$/],
   [MOVE, /^orders-0 has moved\.$/],
   [MOVE.replace("; admin", "; kill n4; run 3s; admin"), /^orders-0 is moving to n4/],
-  ["produce orders 0 key=a value=1; run 60ms; kill n2", /is the Raft leader in term 2\.$/],
+  ["produce orders 0 key=a value=1; run 60ms; kill n2", /^orders-1 has a new leader: n3\.$/],
   ["createTopic r replicationMode=raft; run 3s; " + MOVE.replace("orders", "r"), /^r-0 has moved/],
 ])("the headline keeps the result of “%s”", (steps, pattern) => {
   expect(atRest(steps).headline).toMatch(pattern);

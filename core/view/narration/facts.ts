@@ -4,7 +4,7 @@ import { nameNoun, say } from "./richText.ts";
 import { withoutLeader } from "./status/electionSentence.ts";
 import { leaderTerm } from "./status/sceneWords.ts";
 import type { Scene, Sentences } from "./status/sentence.ts";
-import { ruleBroken } from "./status/stateSentence.ts";
+import { ruleBroken } from "./status/harmSentence.ts";
 
 /**
  * Most explanations are inferred from what correct code does: a node that voted must have found the candidate's

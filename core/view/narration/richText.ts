@@ -1,5 +1,5 @@
 import { formatSeconds, nodeName } from "../../base/format.ts";
-import { nodeList, nodeNoun, say, capitalize } from "../../base/richText.ts";
+import { capitalize, joined, nodeList, nodeNoun, say } from "../../base/richText.ts";
 import type { Noun, RichText } from "../../base/richText.ts";
 
 export * from "../../base/richText.ts";
@@ -29,7 +29,7 @@ export const nodeSet = (nodes: readonly number[]): RichText =>
 export const count = (number: number, one: string, many: string): string =>
   `${number} ${number === 1 ? one : many}`;
 
-/** Spells out a number of nodes, so that it is not mistaken for an index or a term. */
+/** Spells out a small count, so that it is not mistaken for an index or a term. */
 export const spelled = (number: number): string =>
   "no one two three four five six seven eight nine".split(" ")[number] ?? String(number);
 
@@ -48,3 +48,9 @@ export const reportedOnDisk = (report: RichText, liars: readonly number[]): Rich
   liars.length === 1
     ? say`${report} on disk, but ${nodeList(liars)}'s disk lied.`
     : say`${report} on disk, but the disks of ${nodeList(liars)} lied.`;
+
+/** The start of a sentence about partitions: the names of one or two, or else their number. */
+export const partitionList = (all: readonly Noun[]): RichText =>
+  all.length > 2
+    ? say`${capitalize(spelled(all.length))} partitions`
+    : joined(all.map((one) => [one]));

@@ -39,7 +39,7 @@ export function transactionEventView(node: NodeId, event: Change): EventDraft | 
       return draft(
         1,
         "plain",
-        say`Transaction ${id} has all its markers.`,
+        say`Transaction ${id} is ${state === "CompleteCommit" ? "committed" : "aborted"}, with all its markers.`,
         say`Consumers with read_committed ${state === "CompleteCommit" ? "can read" : "skip"} its records.`,
       );
     case "Dead":

@@ -2,53 +2,78 @@ import { NO_NODE } from "../../../base/index.ts";
 import type { MetadataCommand } from "../../../metadata/command.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import type { RichText } from "../../model/text.ts";
-import { joined, nodeList, nodeNoun, partitionNoun, say, spelled } from "../richText.ts";
+import { nodeList, nodeNoun, partitionList, partitionNoun, say, spelled } from "../richText.ts";
 import type { Noun } from "../richText.ts";
 
-/** A change to one partition, which shares a line with the same change to other partitions. */
+/** A change to one partition or replica, which shares a line with the same change to others. */
 export interface Fold {
   /** Equal for the changes that share a line. */
   readonly key: string;
   readonly partition: Noun;
-  /** Replaces the event's own sentence if no other partition has changed. */
-  readonly one?: RichText;
-  readonly many: (partitions: readonly Noun[]) => RichText;
+  /** The replica that changed, if the change is not to the whole partition. */
+  readonly node?: number;
+  /** The sentence for all changes of the line, or null if the event's own sentence says it all. */
+  readonly sentence: (line: readonly Fold[]) => RichText | null;
 }
 
-/** `context` must not include the command yet. */
-export function foldOf(command: MetadataCommand, context: EventContext): Fold | undefined {
+/** The changes that a command makes. `context` must not include the command yet. */
+export function foldsOf(command: MetadataCommand, context: EventContext): readonly Fold[] {
   switch (command.kind) {
     case "completeReassignment":
-      return fold(partitionNoun(command), "have moved");
+      return [fold(partitionNoun(command), "have moved")];
     case "updateIsr": {
-      const { nodes, verb } = context.isrChange(command);
-      return {
-        key: `${nodes.join()} ${verb}`,
-        partition: partitionNoun(command),
-        many: ({ length }) => say`${nodeList(nodes)} ${verb} ${spelled(length)} ISRs.`,
-      };
+      const before = context.partitionOf(command)?.isr ?? [];
+      const after: readonly number[] = command.isr;
+      return [...before, ...after]
+        .filter((node) => before.includes(node) !== after.includes(node))
+        .map((node) => isrFold(partitionNoun(command), node, after.includes(node)));
     }
     case "setPartitionLeader":
     case "reportPartitionLeader": {
-      const partition = partitionNoun(command);
+      const [partition, leader] = [partitionNoun(command), nodeNoun(command.leader)];
       const before = context.partitionOf(command)?.leader ?? NO_NODE;
-      if (command.leader === NO_NODE) return fold(partition, "are offline");
+      if (command.leader === NO_NODE) return [fold(partition, "are offline")];
       if ("unclean" in command && command.unclean)
-        return fold(partition, "have leaders from outside the ISR");
-      if (before === NO_NODE || before === command.leader) return fold(partition, "have leaders");
-      return {
-        ...fold(partition, "have new leaders"),
-        one: say`${partition} has a new leader: ${nodeNoun(command.leader)}.`,
-      };
+        return [fold(partition, "have leaders from outside the ISR")];
+      if (before === command.leader)
+        return [fold(partition, "keep their leaders", say`${leader} still leads ${partition}.`)];
+      return before === NO_NODE
+        ? [fold(partition, "are online", say`${partition} is online, led by ${leader}.`)]
+        : [fold(partition, "have new leaders", say`${partition} has a new leader: ${leader}.`)];
     }
     default:
-      return undefined;
+      return [];
   }
 }
 
-const fold = (partition: Noun, predicate: string): Fold => ({
+const fold = (partition: Noun, predicate: string, one: RichText | null = null): Fold => ({
   key: predicate,
   partition,
-  many: (all) =>
-    say`${all.length > 2 ? `${all.length} partitions` : joined(all.map((one) => [one]))} ${predicate}.`,
+  sentence: (line) =>
+    line.length === 1
+      ? one
+      : say`${partitionList(line.map((each) => each.partition))} ${predicate}.`,
 });
+
+function isrFold(partition: Noun, node: number, hasJoined: boolean): Fold {
+  const verb = hasJoined ? "joined" : "left";
+  const sentence = (line: readonly Fold[]): RichText => {
+    const nodes = nodesIn(line);
+    const { size } = new Set(line.map((one) => one.partition.text));
+    if (size === 1) return say`${nodeList(nodes)} ${verb} the ISR of ${partition}.`;
+    const isUneven = line.length < nodes.length * size;
+    return say`${nodeList(nodes)} ${verb} ${spelled(size)} ISRs${isUneven ? " in total" : ""}.`;
+  };
+  return { key: verb, partition, node, sentence };
+}
+
+/** A follower's copy of the user's record, which `name` names. */
+export const copyFold = (partition: Noun, node: number, name: RichText): Fold => ({
+  key: "copied",
+  partition,
+  node,
+  sentence: (line) => say`${nodeList(nodesIn(line))} copied ${name}.`,
+});
+
+const nodesIn = (line: readonly Fold[]): number[] =>
+  [...new Set(line.map(({ node }) => node!))].sort((a, b) => a - b);

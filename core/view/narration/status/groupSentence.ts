@@ -5,10 +5,11 @@ import type { SentenceView } from "../../model/event.ts";
 import type { FollowedGroupView } from "../../model/raft.ts";
 import { nameNoun, nodeName, say } from "../richText.ts";
 import { tally } from "./electionSentence.ts";
+import { harmSentence, ruleBroken } from "./harmSentence.ts";
 import { nodesOf } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import { newsSentence, sentenceView } from "./sentence.ts";
-import { recordWaiting, ruleBroken } from "./stateSentence.ts";
+import { recordWaiting } from "./stateSentence.ts";
 import type { News } from "./results.ts";
 import type { Step } from "./step.ts";
 import { duplicated, overwritten, readEnded, stepSentence } from "./stepSentence.ts";
@@ -40,6 +41,7 @@ export function groupSentence(
   const outcome = { scene, step, decisions, deeds: deedsOf(decisions) };
   const state = (): Sentences =>
     ruleBroken(scene) ??
+    (isManual ? null : harmSentence(scene)) ??
     (step.isSending ? recordWaiting(scene) : null) ??
     awaitingMetadata(scene) ??
     (isManual ? manualElection(scene) : null) ??
@@ -64,7 +66,7 @@ export function groupSentence(
     },
   ]);
   const lost = lostByReceiver(step, group);
-  const { isRoutine: _, ...sentences } = summary ?? state();
+  const { isRoutine: _, isHarm: __, ...sentences } = summary ?? state();
   return {
     eventId: summary === null ? 0 : step.startId,
     ...sentences,

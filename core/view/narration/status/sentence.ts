@@ -5,7 +5,7 @@ import type { RequestView } from "../../model/request.ts";
 import type { RichText } from "../../model/text.ts";
 import type { WorldView } from "../../model/world.ts";
 import type { Configuration } from "../majority.ts";
-import { isDisaster, mainNews } from "./results.ts";
+import { mainNews } from "./results.ts";
 import type { News } from "./results.ts";
 import type { Step } from "./step.ts";
 
@@ -52,6 +52,8 @@ export interface Sentences {
   /** The fact that "Why?" asks about. */
   readonly subject: string;
   readonly eventId?: number;
+  /** Set for harm that lasts, which matters more than any result but a loss. */
+  readonly isHarm?: true;
   /** Set for a state that matters less than any result of the last action. */
   readonly isRoutine?: true;
 }
@@ -60,8 +62,9 @@ export interface Sentences {
 export type Wording = Pick<Sentences, "what" | "why">;
 
 /**
- * The status sentence of a run whose timers are running: the most important result of the last action, or an event
- * on the way to it. Once nothing has happened for a while, only a result stays, and only while the state is routine.
+ * The status sentence of a run whose timers are running. Harm that lasts comes first, then the outcome of what the
+ * user asked for, and then the last link of the chain that the action started. Once nothing has happened for a while,
+ * only a result stays, and only while the state is routine.
  */
 export function sentenceView(
   scene: Scene,
@@ -69,30 +72,35 @@ export function sentenceView(
   stateSentence: (scene: Scene) => Sentences,
   describe: (main: News) => Sentences | null = newsSentence,
 ): SentenceView {
+  const recent = recentNews(scene, step);
+  // The state tells more about a record that is still on its way.
+  const main = mainNews([...recent, ...step.results.filter(({ rank }) => rank !== "record")]);
+  const { isHarm, isRoutine, ...state } = stateSentence(scene);
+  const isShown =
+    main !== undefined &&
+    (main.rank === "disaster" ||
+      (!isHarm &&
+        (waitingProduce(scene)?.sentAtUs ?? -1) < main.atUs &&
+        (isRoutine || recent.some(({ id }) => id === main.id))));
+  return isShown ? { eventId: main.id, ...(describe(main) ?? state) } : { eventId: 0, ...state };
+}
+
+function recentNews({ summary, nowUs }: Scene, step: Step): News[] {
   // Repeated campaigns are no news while a leader is at work.
   const news = step.news.filter(
-    ({ view }) => scene.summary.leader === null || view.series === undefined,
+    ({ view, rank }) => rank !== "internal" && (summary.leader === null || !view.series),
   );
   // Events expire together, or a lesser one would flash up after the main one.
   const lastUs = news.at(-1)?.atUs ?? -Infinity;
-  const isQuiet = isOld(lastUs, scene.nowUs);
-  const recent = isQuiet ? [] : news.filter(({ atUs }) => atUs >= lastUs - EVENT_SHOWN_US);
-  const main = mainNews([...recent, ...step.results]);
-  const { isRoutine, ...state } = stateSentence(scene);
-  if (main === undefined) return { eventId: 0, ...state };
-  const isOvertaken =
-    (waitingProduce(scene)?.sentAtUs ?? -1) >= main.atUs ||
-    !(isRoutine || recent.some(({ id }) => id === main.id));
-  if (isOvertaken && !isDisaster(main)) return { eventId: 0, ...state };
-  return { eventId: main.id, ...(describe(main) ?? state) };
+  return isOld(lastUs, nowUs) ? [] : news.filter(({ atUs }) => !isOld(atUs, lastUs));
 }
 
 export const isOld = (atUs: number, nowUs: number): boolean => atUs < nowUs - EVENT_SHOWN_US;
 
 export function newsSentence(news: News | undefined): Sentences | null {
   if (news === undefined) return null;
-  const { id, what, why, isIntervention } = news.view;
-  return { eventId: id, what, why, subject: isIntervention ? "waiting" : `event:${id}` };
+  const { id, what, why, isIntervention, subject = `event:${id}` } = news.view;
+  return { eventId: id, what, why, subject: isIntervention ? "waiting" : subject };
 }
 
 export const waitingProduce = (scene: Scene): RequestView | null =>

@@ -317,10 +317,10 @@ describe("the sentence about problems", () => {
     const short = { partitions: { p: partition({ underReplicated: true }) } };
     expect(said(scene([node(1, down), leader, node(3)], short))).toBe(
       "n2 is the Raft leader in term 3; n1 is down. The others still form a majority; " +
-        "1 partition is under-replicated.",
+        "one partition is under-replicated.",
     );
     expect(said(scene(five(down, {}, {}, asleep), cutOff("n5")))).toMatch(
-      /^n2 is the Raft leader in term 3 but has no quorum\./,
+      /^No node can reach a majority, so nothing can be committed\./,
     );
     expect(said(scene(five(down, {}, {}, asleep)))).toBe(
       "n2 is the Raft leader in term 3; n1 is down and n4 is paused. " +
@@ -437,7 +437,7 @@ describe("the sentence about work in progress", () => {
   test("reports under-replicated partitions", () => {
     const short = partition({ isr: ["n1", "n2"], underReplicated: true });
     expect(said({ ...calm, partitions: { p: short } })).toBe(
-      "1 partition is under-replicated. n3 is not in the ISR; " +
+      "orders-0 is under-replicated. n3 is not in the ISR; " +
         "a replica rejoins once its fetches have caught up.",
     );
   });
@@ -483,10 +483,10 @@ test("partitions below min ISR come before the nodes that are down, and are the 
   const short = { ...partition(), isr: ["n1"], minInsyncReplicas: 2, belowMinIsr: true };
   const one = scene([node(1), leader, node(3, down)], { partitions: { [short.name]: short } });
   expect(said(one)).toBe(
-    `${short.name} is below min ISR. ${short.name} has 1 in-sync replica and needs 2 for acks=all.`,
+    `${short.name} is below min ISR and rejects acks=all. ${short.name} has 1 in-sync replica and needs 2 for acks=all.`,
   );
   expect(stateSentence(one).subject).toBe(`isr:${short.name}`);
-  const two = { ...one, partitions: { ...one.partitions, other: short } };
-  expect(said(two)).toMatch(/^2 partitions are below min ISR\./);
+  const two = { ...one, partitions: { ...one.partitions, other: { ...short, partition: 1 } } };
+  expect(said(two)).toMatch(/^orders-0 and orders-1 are below min ISR /);
   expect(stateSentence(calm).subject).toBe("leader");
 });

@@ -14,10 +14,16 @@ import {
   entryWithheld,
 } from "./entrySentence.ts";
 import { campaignsAlone, withoutLeader } from "./electionSentence.ts";
-import { JOINT_RULE, majorityText } from "../majority.ts";
+import {
+  harmSentence,
+  repairWaiting,
+  ruleBroken,
+  takesNoWrites,
+  userPartitions,
+} from "./harmSentence.ts";
+import { JOINT_RULE } from "../majority.ts";
 import { reachableVoters, faultOf, NODE_FAULTS } from "../../cluster/reach.ts";
 import {
-  count,
   entryNoun,
   joined,
   milliseconds,
@@ -25,9 +31,9 @@ import {
   requestNoun,
   say,
   seconds,
+  spelled,
 } from "../richText.ts";
 import {
-  configurationOf,
   entryRef,
   formMajority,
   isJoint,
@@ -38,22 +44,13 @@ import {
   names,
   nodesOf,
   termOf,
-  votersOf,
 } from "./sceneWords.ts";
 import { waitingProduce } from "./sentence.ts";
 import type { Scene, Sentences, Wording } from "./sentence.ts";
 import type { NodeView } from "../../model/node.ts";
 import type { RequestView } from "../../model/request.ts";
 import type { RichText } from "../../model/text.ts";
-import {
-  belowMinIsr,
-  catchingUp,
-  moving,
-  offline,
-  rebalancing,
-  traffic,
-  underReplicated,
-} from "./workSentence.ts";
+import { catchingUp, moving, rebalancing, traffic, underReplicated } from "./workSentence.ts";
 
 /** Describes the current state with the first matching function in `KINDS`. */
 export function stateSentence(scene: Scene): Sentences {
@@ -70,8 +67,7 @@ export function stateSentence(scene: Scene): Sentences {
 }
 
 const KINDS: readonly Kind[] = [
-  ruleBroken,
-  withoutMajority,
+  harmSentence,
   withoutLeader,
   leaderPaused,
   leaderAlone,
@@ -84,9 +80,9 @@ const KINDS: readonly Kind[] = [
   atBreakpoint,
   heldMessage,
   repairWaiting,
-  offline,
   campaignsAlone,
-  belowMinIsr,
+  // Only internal topics are left.
+  routine((scene) => takesNoWrites(scene, Object.values(scene.partitions))),
   routine(aboutEntry(entryWaiting)),
   (scene) => (scene.raft?.followed ? null : recordWaiting(scene)),
   staleLeader,
@@ -115,54 +111,6 @@ function aboutEntry(kind: (scene: Scene) => Wording | null): Kind {
       sentences &&
       quorum && { ...sentences, subject: entryRef(logs[summary.leader ?? ""], quorum.index) }
     );
-  };
-}
-
-export function ruleBroken({ safety: { violation } }: Scene): Sentences | null {
-  if (violation === null) return null;
-  return {
-    what: say`The invariant “${violation.rule}” was violated.`,
-    why: say`${violation.text}`,
-    subject: "last:ruleBroken",
-  };
-}
-
-function repairWaiting(scene: Scene): Sentences | null {
-  const node = nodesOf(scene).find(({ repairObstacle }) => repairObstacle !== undefined);
-  if (node?.repairObstacle === undefined) return null;
-  return {
-    what: say`${nameNoun(node.name)} is waiting: its disk cannot be replaced yet.`,
-    why: say`${node.repairObstacle}`,
-    subject: `node:${node.name}`,
-  };
-}
-
-function withoutMajority(scene: Scene): Sentences | null {
-  const voters = votersOf(scene);
-  const active = voters.filter(isActive);
-  if (voters.length === 0 || formMajority(scene, nodesOf(scene).filter(isActive))) return null;
-  const down = voters.filter(({ process }) => process !== "running");
-  const paused = voters.filter((node) => node.process === "running" && node.isPaused);
-  const lost = voters.filter((node) => node.isOutOfService && !node.isPaused);
-  const repair = down.length + paused.length === 0 ? repairWaiting(scene) : null;
-  if (repair !== null) return repair;
-  const lacks: RichText[] = [];
-  if (down.length > 0) lacks.push(say`${names(down)} ${isAre(down)} down`);
-  if (paused.length > 0) lacks.push(say`${names(paused)} ${isAre(paused)} paused`);
-  if (lost.length > 0) lacks.push(say`${names(lost)} ${isAre(lost)} out of service`);
-  const hasOthers = nodesOf(scene).filter(isActive).length > active.length;
-  const state = lost.length > 0 ? "in service" : paused.length > 0 ? "active" : "running";
-  return {
-    what:
-      active.length > 0
-        ? say`${hasOthers ? "Of the voters, only" : "Only"} ${names(active)} ${isAre(active)} ${state}, so nothing can be committed.`
-        : down.length === voters.length
-          ? say`No ${hasOthers ? "voter" : "node"} is running.`
-          : say`None of the running nodes is ${state}.`,
-    why: isJoint(scene)
-      ? say`${JOINT_RULE}`
-      : say`${majorityText(configurationOf(scene), "nodes")} are needed; ${joined(lacks)}.`,
-    subject: active[0] ? `quorum:${active[0].name}` : "waiting",
   };
 }
 
@@ -360,12 +308,12 @@ function nodesUnavailable(scene: Scene): Sentences | null {
   const states = lacks.flatMap((nodes, at): RichText[] =>
     nodes.length === 0 ? [] : [say`${names(nodes)} ${isAre(nodes)} ${NODE_FAULTS[at] ?? ""}`],
   );
-  const affected = Object.values(scene.partitions).filter((one) => one.underReplicated);
+  const affected = userPartitions(scene).filter((one) => one.underReplicated);
   return {
     what: say`${nameNoun(leader)} is the Raft leader in ${leaderTerm(scene)}; ${joined(states)}.`,
     why:
       affected.length > 0
-        ? say`The others still form a majority; ${count(affected.length, "partition is", "partitions are")} under-replicated.`
+        ? say`The others still form a majority; ${spelled(affected.length)} partition${affected.length === 1 ? " is" : "s are"} under-replicated.`
         : say`The others still form a majority.`,
     subject: `quorum:${leader}`,
   };

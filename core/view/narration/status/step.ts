@@ -7,6 +7,10 @@ import { EVENTS_MAX } from "../../model/world.ts";
 import type { RichText, Tone } from "../../model/text.ts";
 import { actionOf } from "../events/actionEventView.ts";
 import { partitionNoun } from "../richText.ts";
+import { foldsOf } from "./folds.ts";
+import { isSending, rankOf } from "./importance.ts";
+import type { Asked } from "./importance.ts";
+import { noteRecordStep } from "./recordSteps.ts";
 import { Results } from "./results.ts";
 import type { News, Result } from "./results.ts";
 
@@ -22,16 +26,19 @@ const SOCKET_ACTIONS: readonly Action["kind"][] = ["connect", "send", "close", "
 export class Step {
   /** The id of the action's event. */
   startId = 0;
-  /** Whether that action sends a record. */
-  isSending = false;
   /** Whether the user has yet to act. */
   isSetup = false;
   /** The action in words. Null during the setup, and for a read-only action. */
   action: { readonly atUs: number; readonly what: RichText; readonly tone: Tone } | null = null;
-  #isFault = false;
+  #asked: Asked = { action: null, isFault: false, transactionalIds: new Set() };
   #results = new Results();
   /** Oldest first, and keyed so that an event replaces the one that it outdates. */
   readonly #news = new Map<string | number, News>();
+
+  /** Whether the action sends a record. */
+  get isSending(): boolean {
+    return isSending(this.#asked);
+  }
 
   get news(): readonly News[] {
     return [...this.#news.values()];
@@ -50,10 +57,11 @@ export class Step {
     const { action } = taken;
     if (SOCKET_ACTIONS.includes(action.kind)) return;
     this.startId = id;
-    this.isSending = action.kind === "produce" || action.kind === "resend";
     this.isSetup = context.setupActions.has(action);
     const { sentence, tone, fault } = actionOf(taken, context);
-    this.#isFault = fault !== undefined;
+    const transactionalIds = new Set(this.#asked.transactionalIds);
+    if (action.kind === "startTransactionalProducer") transactionalIds.add(action.transactionalId);
+    this.#asked = { action, isFault: fault !== undefined, transactionalIds };
     this.action = this.isSetup || sentence === null ? null : { atUs, what: sentence, tone };
     this.#results = new Results();
     this.#news.clear();
@@ -61,10 +69,11 @@ export class Step {
 
   observe(one: WorldEvent, view: EventView | null, context: EventContext): void {
     const { event } = one;
+    if (this.isSending && !this.isSetup) noteRecordStep(one, view, context, this.#results);
     if (view === null) return;
     const state = stateChangedBy(one);
-    const news = { ...one, view, followsFault: this.#isFault };
-    if (!this.isSetup) this.#results.observe(news, state, context);
+    const news = { ...one, view, rank: rankOf(one, view, this.#asked) };
+    if (!this.isSetup) this.#noteResult(news, state, context);
     const key = (view.drama === "loss" ? null : state) ?? one.id;
     this.#news.delete(key);
     // Timing out a leader has no effect, so no other event would answer the user.
@@ -75,6 +84,46 @@ export class Step {
     if (view.importance === 1 && !context.isManual && !isTimeout) return;
     this.#news.set(key, news);
     if (this.#news.size > EVENTS_MAX) this.#news.delete(this.#news.keys().next().value!);
+  }
+
+  #noteResult(news: News, state: string | null, context: EventContext): void {
+    const { event, view } = news;
+    const results = this.#results;
+    if (state !== null) results.delete(state);
+    if (news.rank === "internal" || news.rank === "passing") return;
+    // An acknowledgment outdates the errors of earlier attempts, and its arrival adds nothing to it.
+    if (event.kind === "produceAnswered") results.delete("requestEnded");
+    if (event.kind === "requestEnded" && view.tone === "ok" && results.about("produceAnswered"))
+      return;
+    const folds = event.kind === "commandApplied" ? foldsOf(event.command, context) : [];
+    for (const fold of folds)
+      results.set(state ?? `isr:${fold.partition.text}:${fold.node}`, news, fold);
+    if (folds.length === 0) results.set((isAboutState(news) && state) || subjectOf(news), news);
+  }
+}
+
+/** A later event can make such a sentence false. */
+const isAboutState = ({ event }: News): boolean =>
+  event.kind === "commandApplied" || (event.kind === "roleChanged" && event.to === "leader");
+
+/** A result replaces the earlier one with the same subject. */
+function subjectOf({ node, event, rank }: News): string {
+  if (rank === "disaster" || rank === "duplicate") return `${rank}:${event.kind}`;
+  if ("groupId" in event) return `group:${event.groupId}`;
+  switch (event.kind) {
+    case "commandApplied":
+      return event.command.kind;
+    case "membershipChanged":
+      return `members:${event.voters.join()}:${event.learners.join()}`;
+    case "brokerSessionEnded":
+      return `session:${event.broker}`;
+    case "transactionChanged":
+      return `${event.state === "Empty" ? "epoch" : "transaction"}:${event.transactionalId}`;
+    case "requestEnded":
+    case "produceAnswered":
+      return event.kind;
+    default:
+      return `${event.kind}:${node}`;
   }
 }
 

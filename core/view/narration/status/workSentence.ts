@@ -1,4 +1,5 @@
-import { count, joined, nameNoun, partitionNoun, say } from "../richText.ts";
+import { count, joined, nameNoun, partitionList, partitionNoun, say } from "../richText.ts";
+import { userPartitions } from "./harmSentence.ts";
 import { isAre, leaderTerm, nameList, names, nodesOf } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import type { RichText } from "../../model/text.ts";
@@ -65,47 +66,16 @@ export function moving({ partitions }: Scene): Sentences | null {
   };
 }
 
-/** Describes partitions without a leader. */
-export function offline({ partitions }: Scene): Sentences | null {
-  const all = Object.values(partitions).filter((one) => one.offline && one.mode === "isr");
-  const [first] = all;
-  if (first === undefined) return null;
-  const places =
-    all.length > 2 ? `${all.length} partitions` : joined(all.map((one) => [partitionNoun(one)]));
-  return {
-    what: say`${places} ${isAre(all)} offline.`,
-    why: say`No member of the ISR is available, so clients can neither write nor read.`,
-    subject: `partition:${first.name}`,
-  };
-}
-
-/** Describes partitions that reject records with acks=all. */
-export function belowMinIsr({ partitions }: Scene): Sentences | null {
-  const short = Object.values(partitions).filter((one) => one.belowMinIsr);
-  const [first] = short;
-  if (first === undefined) return null;
-  const place = partitionNoun(first);
-  return {
-    what:
-      short.length === 1
-        ? say`${place} is below min ISR.`
-        : say`${short.length} partitions are below min ISR.`,
-    why: say`${place} has ${count(first.isr.length, "in-sync replica", "in-sync replicas")} and needs ${first.minInsyncReplicas} for acks=all.`,
-    subject: `isr:${first.name}`,
-  };
-}
-
 /** Describes under-replicated partitions while all nodes are running. */
 export function underReplicated(scene: Scene): Sentences | null {
-  const short = Object.values(scene.partitions).filter((one) => one.underReplicated);
+  const short = userPartitions(scene).filter((one) => one.underReplicated);
   const [first] = short;
   if (first === undefined) return null;
   const absent = nodesOf(scene).filter(({ name }) =>
     short.some(({ replicas, isr }) => replicas.includes(name) && !isr.includes(name)),
   );
-  const partitions = count(short.length, "partition is", "partitions are");
   return {
-    what: say`${partitions} under-replicated.`,
+    what: say`${partitionList(short.map(partitionNoun))} ${isAre(short)} under-replicated.`,
     subject: `isr:${first.name}`,
     why: say`${names(absent)} ${isAre(absent)} not in the ISR; a replica rejoins once its fetches have caught up.`,
   };
@@ -113,7 +83,7 @@ export function underReplicated(scene: Scene): Sentences | null {
 
 /** Describes a healthy cluster with running producers or consumers. */
 export function traffic(scene: Scene): Sentences | null {
-  const { clients, partitions, summary } = scene;
+  const { clients, summary } = scene;
   const of = (kind: "producer" | "consumer"): string[] =>
     clients.filter((client) => client.kind === kind).map(({ name }) => name);
   const producers = of("producer");
@@ -128,7 +98,7 @@ export function traffic(scene: Scene): Sentences | null {
     parts.length > 1 && total > 2 ? say`${total} clients are running` : joined(parts);
   return {
     what: say`${nameNoun(summary.leader ?? "")} is the Raft leader in ${leaderTerm(scene)}; ${activity}.`,
-    why: say`All replicas of ${count(Object.keys(partitions).length, "partition", "partitions")} are in sync.`,
+    why: say`All replicas of ${count(userPartitions(scene).length, "partition", "partitions")} are in sync.`,
     subject: "leader",
   };
 }

@@ -1,0 +1,167 @@
+import { isInternal } from "../../cluster/partitionView.ts";
+import { reachableVoters } from "../../cluster/reach.ts";
+import type { LogCellView } from "../../model/log.ts";
+import type { NodeView } from "../../model/node.ts";
+import type { PartitionView } from "../../model/partition.ts";
+import type { RichText } from "../../model/text.ts";
+import { JOINT_RULE, majorityText } from "../majority.ts";
+import {
+  atStart,
+  count,
+  joined,
+  nameNoun,
+  partitionList,
+  partitionNoun,
+  say,
+  termNoun,
+} from "../richText.ts";
+import {
+  configurationOf,
+  entryName,
+  entryRef,
+  formMajority,
+  hasHave,
+  isActive,
+  isAre,
+  isJoint,
+  names,
+  nodesOf,
+  votersOf,
+} from "./sceneWords.ts";
+import type { Scene, Sentences } from "./sentence.ts";
+
+/** Describes the worst harm that lasts until the user repairs it. Returns null if there is none. */
+export function harmSentence(scene: Scene): Sentences | null {
+  const harm =
+    ruleBroken(scene) ??
+    withoutMajority(scene) ??
+    splitApart(scene) ??
+    takesNoWrites(scene, userPartitions(scene)) ??
+    recordStranded(scene);
+  return harm && { ...harm, isHarm: true };
+}
+
+export const userPartitions = ({ partitions }: Scene): PartitionView[] =>
+  Object.values(partitions).filter(({ topic }) => !isInternal(topic));
+
+export function ruleBroken({ safety: { violation } }: Scene): Sentences | null {
+  if (violation === null) return null;
+  return {
+    what: say`The invariant “${violation.rule}” was violated.`,
+    why: say`${violation.text}`,
+    subject: "last:ruleBroken",
+  };
+}
+
+export function repairWaiting(scene: Scene): Sentences | null {
+  const node = nodesOf(scene).find(({ repairObstacle }) => repairObstacle !== undefined);
+  if (node?.repairObstacle === undefined) return null;
+  return {
+    what: say`${nameNoun(node.name)} is waiting: its disk cannot be replaced yet.`,
+    why: say`${node.repairObstacle}`,
+    subject: `node:${node.name}`,
+  };
+}
+
+function withoutMajority(scene: Scene): Sentences | null {
+  const voters = votersOf(scene);
+  const active = voters.filter(isActive);
+  if (voters.length === 0 || formMajority(scene, nodesOf(scene).filter(isActive))) return null;
+  const down = voters.filter(({ process }) => process !== "running");
+  const paused = voters.filter((node) => node.process === "running" && node.isPaused);
+  const lost = voters.filter((node) => node.isOutOfService && !node.isPaused);
+  const repair = down.length + paused.length === 0 ? repairWaiting(scene) : null;
+  if (repair !== null) return repair;
+  const lacks: RichText[] = [];
+  if (down.length > 0) lacks.push(say`${names(down)} ${isAre(down)} down`);
+  if (paused.length > 0) lacks.push(say`${names(paused)} ${isAre(paused)} paused`);
+  if (lost.length > 0) lacks.push(say`${names(lost)} ${isAre(lost)} out of service`);
+  const hasOthers = nodesOf(scene).filter(isActive).length > active.length;
+  const state = lost.length > 0 ? "in service" : paused.length > 0 ? "active" : "running";
+  return {
+    what:
+      active.length > 0
+        ? say`${hasOthers ? "Of the voters, only" : "Only"} ${names(active)} ${isAre(active)} ${state}, so nothing can be committed.`
+        : down.length === voters.length
+          ? say`No ${hasOthers ? "voter" : "node"} is running.`
+          : say`None of the running nodes is ${state}.`,
+    why: isJoint(scene)
+      ? say`${JOINT_RULE}`
+      : say`${majorityText(configurationOf(scene), "nodes")} are needed; ${joined(lacks)}.`,
+    subject: active[0] ? `quorum:${active[0].name}` : "waiting",
+  };
+}
+
+/** Enough voters are running, but the network keeps each of them from a majority. */
+function splitApart(scene: Scene): Sentences | null {
+  const all = nodesOf(scene);
+  const reach = (node: NodeView): NodeView[] => reachableVoters(scene, node.name, all);
+  const active = all.filter(isActive);
+  if (votersOf(scene).length === 0 || active.some((node) => formMajority(scene, reach(node))))
+    return null;
+  const [best] = active.toSorted((a, b) => reach(b).length - reach(a).length);
+  return {
+    what: say`No node can reach a majority, so nothing can be committed.`,
+    why: isJoint(scene)
+      ? say`${JOINT_RULE}`
+      : say`${majorityText(configurationOf(scene), "nodes")} are needed.`,
+    subject: `quorum:${best!.name}`,
+  };
+}
+
+/** Describes those of the partitions that accept no record with acks=all. */
+export function takesNoWrites(scene: Scene, all: readonly PartitionView[]): Sentences | null {
+  const offline = all.filter((one) => one.mode === "isr" && (one.offline || one.leader === null));
+  if (offline[0])
+    return {
+      what: say`${listOf(offline)} ${isAre(offline)} offline.`,
+      why: say`No member of the ISR is available, so clients can neither write nor read.`,
+      subject: `partition:${offline[0].name}`,
+    };
+  const stuck = all.filter((one) => lacksQuorum(scene, one));
+  if (stuck[0])
+    return {
+      what: say`${listOf(stuck)} ${hasHave(stuck)} no majority of replicas.`,
+      why: say`A partition's Raft group commits nothing without a majority.`,
+      subject: `partition:${stuck[0].name}`,
+    };
+  const short = all.filter(({ belowMinIsr }) => belowMinIsr);
+  const [first] = short;
+  if (first === undefined) return null;
+  return {
+    what: say`${listOf(short)} ${isAre(short)} below min ISR and reject${short.length === 1 ? "s" : ""} acks=all.`,
+    why: say`${partitionNoun(first)} has ${count(first.isr.length, "in-sync replica", "in-sync replicas")} and needs ${first.minInsyncReplicas} for acks=all.`,
+    subject: `isr:${first.name}`,
+  };
+}
+
+const listOf = (all: readonly PartitionView[]): RichText => partitionList(all.map(partitionNoun));
+
+/** The replicas of a partition that is moving are not its voters. */
+function lacksQuorum(scene: Scene, { mode, move, replicas }: PartitionView): boolean {
+  if (mode !== "raft" || move !== undefined) return false;
+  const voters = replicas.flatMap((name) => scene.nodes[name] ?? []);
+  return !voters.some(
+    (one) => isActive(one) && 2 * reachableVoters(scene, one.name, voters).length > voters.length,
+  );
+}
+
+/** Describes the client's latest record if a new leader has committed another entry in its place. */
+function recordStranded({ sent, logs, summary }: Scene): Sentences | null {
+  const [record, leader] = [sent?.at(-1), logs[summary.leader ?? ""]];
+  if (record === undefined || record.state === "acknowledged" || leader === undefined) return null;
+  const holds = ({ kind, subject }: LogCellView): boolean =>
+    kind === "records" && subject === record.key;
+  // The client may have sent the record to the new leader too.
+  if (leader.cells.some(holds)) return null;
+  for (const log of Object.values(logs)) {
+    const cell = log.cells.find((one) => holds(one) && log.stranded.includes(one.index));
+    if (cell === undefined || log.stranded[0]! > summary.commit) continue;
+    return {
+      what: say`${atStart(entryName(log, cell.index))} on ${nameNoun(log.node)} can no longer be committed.`,
+      why: say`${nameNoun(leader.node)} won ${termNoun(summary.term)} without it, and a leader's log overrides the others.`,
+      subject: entryRef(log, cell.index),
+    };
+  }
+  return null;
+}

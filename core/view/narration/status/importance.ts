@@ -1,0 +1,137 @@
+import type { MetadataCommand } from "../../../metadata/command.ts";
+import type { Action } from "../../../sim/actions/actions.ts";
+import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import { isInternal } from "../../cluster/partitionView.ts";
+import type { EventView } from "../../model/event.ts";
+
+/** How much an event matters to the user, least first. */
+export const RANKS = [
+  // A change to an internal topic, which is no result.
+  "internal",
+  // A success whose change has a more telling result, or the failure of an earlier action's request.
+  "response",
+  // An event on the way to a result.
+  "passing",
+  // The user's record on its way to an acknowledgment.
+  "record",
+  // The links of the chain that an action starts, from its first to its last.
+  "start",
+  "repair",
+  "raftLeader",
+  "replicas",
+  "service",
+  // The outcome of what the user asked for.
+  "outcome",
+  "duplicate",
+  // Harm that lasts.
+  "disaster",
+] as const;
+
+export type Rank = (typeof RANKS)[number];
+
+/** What the user has asked for. */
+export interface Asked {
+  /** The last action. */
+  readonly action: Action | null;
+  /** Whether that action is a fault, so that any request is from before it. */
+  readonly isFault: boolean;
+  /** The transactional ids whose transactions the user begins and ends. */
+  readonly transactionalIds: ReadonlySet<string>;
+}
+
+const REQUESTS: readonly (Action["kind"] | undefined)[] = [
+  "produce",
+  "resend",
+  "consume",
+  "createTopic",
+  "deleteTopic",
+  "admin",
+  "repair",
+  "removeNode",
+];
+
+const GROUP_ACTIONS: readonly (Action["kind"] | undefined)[] = [
+  "startConsumer",
+  "startProcessor",
+  "stopClient",
+  "rebalance",
+  "expireMember",
+];
+
+export const isSending = ({ action }: Asked): boolean =>
+  action?.kind === "produce" || action?.kind === "resend";
+
+export function rankOf({ event }: WorldEvent, view: EventView, asked: Asked): Rank {
+  if (view.drama === "loss" || view.drama === "violation") return "disaster";
+  // A request that a fault has interrupted is one of the things that the fault affects.
+  const served = asked.isFault ? "service" : "outcome";
+  switch (event.kind) {
+    case "commandApplied":
+      return event.noOpReason === null ? commandRank(event.command) : "passing";
+    case "requestEnded":
+      if (view.tone === "bad") return "duplicate";
+      if (view.tone !== "ok") return REQUESTS.includes(asked.action?.kind) ? "outcome" : "response";
+      return view.importance === 1 && !isSending(asked) ? "response" : served;
+    case "transactionChanged":
+      if (!asked.transactionalIds.has(event.transactionalId) && view.tone !== "warn") break;
+      return event.state === "Empty" || event.cause === "load" ? "replicas" : "outcome";
+    case "groupAssigned":
+    case "groupEpochBumped":
+    case "groupEmptied":
+      return GROUP_ACTIONS.includes(asked.action?.kind) ? "outcome" : "replicas";
+    default:
+  }
+  if (view.importance === 1) return "passing";
+  switch (event.kind) {
+    // A duplicate is acknowledged like a new record, which would hide it.
+    case "duplicateFound":
+      return "duplicate";
+    case "produceAnswered":
+      return served;
+    case "readProgressed":
+      return event.read.state === "confirming" ? "passing" : served;
+    case "membershipChanged":
+    case "damageFound":
+    case "snapshotTaken":
+      return "outcome";
+    case "roleChanged":
+      return event.to === "leader" ? "raftLeader" : event.from === "leader" ? "start" : "passing";
+    case "replicaTruncated":
+      return isInternal(event.topic) ? "internal" : "repair";
+    case "logTruncated":
+    case "snapshotInstalled":
+      return "repair";
+    case "brokerSessionEnded":
+    case "recovered":
+    case "groupOpened":
+    case "writeTorn":
+    case "syncFailed":
+    case "syncLied":
+      return "start";
+    default:
+      return "passing";
+  }
+}
+
+function commandRank(command: MetadataCommand): Rank {
+  if ("topic" in command && isInternal(command.topic)) return "internal";
+  switch (command.kind) {
+    case "createTopic":
+    case "deleteTopic":
+    case "createPartitions":
+    case "alterTopic":
+    case "deleteRecords":
+    case "reassignPartition":
+    case "completeReassignment":
+    case "removeNode":
+      return "outcome";
+    case "setPartitionLeader":
+      return "service";
+    case "reportPartitionLeader":
+      return command.lagging === undefined ? "service" : "passing";
+    case "updateIsr":
+      return "replicas";
+    default:
+      return "passing";
+  }
+}
