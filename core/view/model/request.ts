@@ -8,6 +8,8 @@ export interface RequestView {
   readonly operation?: number;
   /** 1 for the first request of an operation, 2 for its first retry, and so on. */
   readonly attempt?: number;
+  /** Set if the scenario sent the request before the user's first action. */
+  readonly isSetup?: true;
   readonly client: string;
   readonly to: string;
   readonly target: string;

@@ -1,11 +1,12 @@
 import { errorName } from "../../../wire/index.ts";
-import type { RequestOutcome, RequestRecord } from "../../../sim/index.ts";
+import type { RequestOutcome, RequestRecord, WorldEvent } from "../../../sim/index.ts";
 import { errorReason } from "../../narration/errorReason.ts";
 import { LastRequests } from "./lastRequests.ts";
 import { adminWords } from "./requestFacts.ts";
 import { adminTask, requestSentence } from "./requestSentence.ts";
 import { count, nodeName, seconds } from "../../narration/richText.ts";
 import { clientName, partitionName } from "../eventContext.ts";
+import type { EventContext } from "../eventContext.ts";
 import type { RequestView } from "../../model/request.ts";
 import { cached } from "../../memo.ts";
 
@@ -16,13 +17,24 @@ export class RequestViews {
   readonly #last = new LastRequests(REQUESTS_MAX, keyOf);
   /** Request records are immutable, so views can be cached by identity. */
   readonly #known = new WeakMap<RequestRecord, RequestView>();
+  #hasSetup = false;
+  #firstOwnActionUs = Infinity;
+
+  observe({ atUs, event }: WorldEvent, context?: EventContext): void {
+    if (event.kind !== "actionTaken") return;
+    if (context?.setupActions.has(event.action)) this.#hasSetup = true;
+    else this.#firstOwnActionUs = Math.min(this.#firstOwnActionUs, atUs);
+  }
 
   of(requests: readonly RequestRecord[]): readonly RequestView[] {
     return this.#last.of(requests).map((request) => this.view(request));
   }
 
   view(request: RequestRecord): RequestView {
-    return cached(this.#known, request, requestView);
+    return cached(this.#known, request, () => ({
+      ...requestView(request),
+      ...(this.#hasSetup && request.sentAtUs < this.#firstOwnActionUs && { isSetup: true }),
+    }));
   }
 }
 
