@@ -74,12 +74,19 @@ describe("commands", () => {
           node: 3,
           topic: "orders",
           partition: 0,
-          key: "k1",
-          value: "paid",
+          key: "a",
+          value: "1",
           acks: -1,
         },
       },
     ]);
+  });
+
+  test("name a record with the next letter, as the button does", () => {
+    const state = pageWith({ world: { sent: [{ key: "c", value: "3" }] as never } });
+    const next = [{ action: { key: "d", value: "4" } }];
+    expect(intents(state, "partition:orders-0", "send:orders-0")).toMatchObject(next);
+    expect(intents(state, "node:n3", "sendTo:n3")).toMatchObject(next);
   });
 
   test("show a shortcut only on the selected node", () => {

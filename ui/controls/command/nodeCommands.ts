@@ -1,4 +1,4 @@
-import { DISK_FAULTS, DISK_FAULT_TABLE, READY_STAGES, SAMPLE_RECORD } from "@chronik/core/view";
+import { DISK_FAULTS, DISK_FAULT_TABLE, READY_STAGES } from "@chronik/core/view";
 import type { MetadataReadView, NodeView } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
 import { nextRecord } from "../../scenes/partition/nextRecord.ts";
@@ -256,8 +256,8 @@ function sendTo({ name, id }: NodeView, state: PageState): Command {
             node: id,
             topic: partition.topic,
             partition: partition.partition,
-            ...SAMPLE_RECORD,
-            ...(state.followed !== null && nextRecord(state.world?.sent ?? [])),
+            ...nextRecord(state.world?.sent ?? []),
+            acks: -1,
           }),
   };
 }

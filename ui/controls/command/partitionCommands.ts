@@ -1,7 +1,7 @@
-import { SAMPLE_RECORD } from "@chronik/core/view";
 import type { PartitionView } from "@chronik/core/view";
 import { PRODUCE_KEY } from "../focusTargets.ts";
 import type { PageState } from "../../page.ts";
+import { nextRecord } from "../../scenes/partition/nextRecord.ts";
 import { acts, firstReason, starts } from "./command.ts";
 import type { Command, Effect, Submenu } from "./command.ts";
 import { moveCommands } from "./moveCommands.ts";
@@ -12,13 +12,17 @@ export function partitionCommands(name: string, state: PageState): readonly Comm
   const partition = state.world?.partitions[name];
   if (partition === undefined) return [];
   return [
-    ...recordCommands(partition),
+    ...recordCommands(partition, state),
     ...moveCommands(partition, state),
     ...topicCommands(partition.topic, state),
   ];
 }
 
-function recordCommands({ name, topic, partition }: PartitionView): readonly Command[] {
+function recordCommands(
+  { name, topic, partition }: PartitionView,
+  { world }: PageState,
+): readonly Command[] {
+  const record = nextRecord(world?.sent ?? []);
   const base = { section: "records", disabledReason: null };
   return [
     {
@@ -28,7 +32,7 @@ function recordCommands({ name, topic, partition }: PartitionView): readonly Com
       short: "Send a record",
       plainName: null,
       words: "produce",
-      does: acts({ kind: "produce", node: null, topic, partition, ...SAMPLE_RECORD }),
+      does: acts({ kind: "produce", node: null, topic, partition, ...record, acks: -1 }),
     },
     {
       ...base,
