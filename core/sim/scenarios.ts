@@ -40,7 +40,7 @@ const THREE_BROKERS: Scenario = {
   name: "three-brokers",
   title: "Three brokers",
   group: "Kafka",
-  about: "The smallest cluster that survives the loss of a node.",
+  about: "An empty topic on the smallest cluster that survives the loss of a node.",
   seed: 1042,
   viewAtUs: null,
   run: firstVisit,
@@ -49,9 +49,9 @@ const THREE_BROKERS: Scenario = {
 /** The Lab of a first visit. Every partition has a record, so any failover has one to keep. */
 const FAILOVER: Scenario = {
   name: "failover",
-  title: "Three brokers with records",
+  title: "Kafka failover",
   group: "Kafka",
-  about: "Send a record, kill its leader, and watch the record survive.",
+  about: "Each partition has a record. Send another, and kill its leader.",
   seed: 1042,
   viewAtUs: null,
   run: scripted(
@@ -270,7 +270,7 @@ const PAPER: readonly Scenario[] = [
   },
 ];
 
-/** The built-in scenarios. The first one is the default. */
+/** The built-in scenarios. The first one opens if a URL names none. */
 export const SCENARIOS: readonly Scenario[] = [
   THREE_BROKERS,
   FAILOVER,

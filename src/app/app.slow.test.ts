@@ -587,12 +587,12 @@ describe("the first visit", () => {
   test("opens a cluster with a topic in the Lab", async () => {
     await start("");
     app.dispatch({ kind: "navigate", to: { screen: "lab" } });
-    await expect.poll(search).toBe("?seed=1042");
+    await expect.poll(search).toBe("?scenario=failover&seed=1042");
     frame();
     expect(app.store.pending()).toMatchObject({
       route: { screen: "lab" },
       lesson: null,
-      selectedPartition: "orders-0",
+      selectedPartition: "orders-1",
     });
   });
 
@@ -608,7 +608,7 @@ describe("the first visit", () => {
       worker.work();
       emit.mockRestore();
       app.dispatch({ kind: "navigate", to: { screen: "lab" } });
-      await expect.poll(search).toBe("?seed=1042");
+      await expect.poll(search).toBe("?scenario=failover&seed=1042");
       for (const message of late) worker.emit(message);
       expect(app.store.pending().scenario.seed).toBe(1042);
       expect(app.store.pending().world).toBeNull();

@@ -13,7 +13,7 @@ import type { OpenRun } from "../run/openRun.ts";
 import type { Runner } from "../run/runner.ts";
 import { remember } from "../session/remember.ts";
 import { parseAddress } from "../share/address.ts";
-import { defaultOpening } from "../share/opening.ts";
+import { defaultOpening, labOpening } from "../share/opening.ts";
 import { currentEntry, newId, writeEntry } from "./history.ts";
 import type { Entry, Move } from "./history.ts";
 import { load } from "./load.ts";
@@ -119,7 +119,7 @@ export class Navigator {
     this.#history.record(move);
   }
 
-  /** Shows the open run in the Lab if it belongs there, and otherwise the Lab's last run or the default one. */
+  /** Shows the open run in the Lab if it belongs there, and otherwise the Lab's last run or its first. */
   #enterLab(): void {
     const state = this.#store.pending();
     if (isInLab(state)) return;
@@ -135,7 +135,7 @@ export class Navigator {
     const last = [...this.#runs.values()].findLast(
       (one) => !(one.lesson ?? one.slide ?? one.edited ?? one.live),
     );
-    const loaded = last === undefined ? { opening: defaultOpening() } : asLeft(last);
+    const loaded = last === undefined ? { opening: labOpening() } : asLeft(last);
     this.#openRun(loaded, "?view=lab", "push", last?.id);
   }
 

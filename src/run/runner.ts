@@ -292,6 +292,7 @@ export class Runner {
     this.#messages.frameArrived(frame);
     const state = this.#workerState();
     if (state === "booting" || state === "opening") this.#openingFrameArrived(run, frame, world);
+    this.selector.focusPartition(world);
     if (run.branch !== null)
       store.change(stateFromFrame(store.pending(), world, run.branch, frame.branch !== null));
     if (before !== null && frame.branch !== null && !isSameRun(before, frame.branch))
@@ -365,12 +366,5 @@ function stateFromFrame(
   const recordsAtUs = isNewBranch
     ? branch.run.actions.flatMap(({ kind, atUs }) => (kind === "produce" ? atUs : []))
     : shown.recordsAtUs;
-  const partition = state.selectedPartition;
-  return {
-    ...(sameBranch ? {} : { branch: { name, others, bands, marks, recordsAtUs } }),
-    selectedPartition:
-      partition !== null && world.partitions[partition] !== undefined
-        ? partition
-        : (world.partitionNames[0] ?? null),
-  };
+  return sameBranch ? {} : { branch: { name, others, bands, marks, recordsAtUs } };
 }

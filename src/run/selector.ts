@@ -8,7 +8,9 @@ import type { Player } from "../playback/player.ts";
 import type { Opening } from "../share/openRequest.ts";
 import { shorten } from "../share/parsed.ts";
 import { formatSelection, parseGroup, parseSelection } from "../share/selectionParameter.ts";
+import { LAB_SCENARIO } from "../../ui/screens/lab/labScenario.ts";
 import type { PageStore } from "../app/store.ts";
+import { aimAtRaftLeader } from "./aim.ts";
 
 /** These open on top of another selection, to which Escape returns. */
 const STACKED: ReadonlySet<Selection["kind"]> = new Set(["why", "message", "messages", "requests"]);
@@ -21,6 +23,8 @@ export class Selector {
   /** The text of a URL's selection, until the run has shown whether it exists. */
   #unchecked: string | null = null;
   #defaultGroup: string | null = null;
+  /** The partition that was selected for the user, who has chosen none as long as it is still selected. */
+  #aim: { readonly partition: string | null } | null = null;
 
   constructor(store: PageStore, player: Player, record: (move: Move) => void) {
     this.#store = store;
@@ -57,11 +61,24 @@ export class Selector {
   }
 
   /** Chooses the node and partition that shortcuts act on at first. */
-  focusFirst({ shown }: Opening, { nodeNames, summary }: WorldView): void {
+  focusFirst({ shown, scenario }: Opening, { nodeNames, summary }: WorldView): void {
     const { selectedNode: linked } = focusOf(this.#store.pending().selection);
     const wanted = [linked, shown?.node, summary.leader, ...nodeNames];
     const selectedNode = wanted.find((name) => nodeNames.includes(name ?? "")) ?? "n1";
     this.#store.change({ selectedNode, selectedPartition: shown?.partition ?? null });
+    // Users' tests rely on the first partition in all other runs.
+    this.#aim = scenario === LAB_SCENARIO ? { partition: null } : null;
+  }
+
+  /** Call for every frame. Selects a partition unless the user has chosen one that exists. */
+  focusPartition(world: WorldView): void {
+    const { selectedPartition: before, selection } = this.#store.pending();
+    if (before !== this.#aim?.partition || selection?.kind === "partition") this.#aim = null;
+    const kept = before !== null && world.partitions[before] !== undefined ? before : null;
+    const aimed = this.#aim && !world.raft.followed ? aimAtRaftLeader(world, kept) : kept;
+    const partition = aimed ?? world.partitionNames[0] ?? null;
+    this.#aim &&= { partition };
+    if (partition !== before) this.#store.change({ selectedPartition: partition });
   }
 
   select(selection: Selection | null, move: Move = "push"): void {

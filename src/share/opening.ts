@@ -5,6 +5,7 @@ import { pageOptions } from "@chronik/core/sim/base";
 import type { Scenario } from "@chronik/core/sim/scenarios";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import { normalizeCaption } from "../../ui/panels/share/caption.ts";
+import { LAB_SCENARIO } from "../../ui/screens/lab/labScenario.ts";
 import type { ScriptedAction } from "./script.ts";
 import type { OpenRequest, Opening } from "./openRequest.ts";
 import { createOpening, parseSeed, SEED_DEFAULT } from "./openRequest.ts";
@@ -101,6 +102,9 @@ function openScenario(name: string, requestedSeed: number | null): Parsed<Openin
 export function defaultOpening(seed = SEED_DEFAULT): Opening {
   return scenarioOpening(SCENARIOS[0]!, seed);
 }
+
+/** The scenario that a click on the Lab opens when there is no run to continue. */
+export const labOpening = (): Opening => scenarioOpening(findScenario(LAB_SCENARIO)!, SEED_DEFAULT);
 
 function scenarioOpening(scenario: Scenario, seed: number): Opening {
   const { title, viewAtUs, shown = null, plays = false, caption = "" } = scenario;

@@ -2,11 +2,12 @@ import { useId } from "react";
 import type { ReactNode } from "react";
 import { usePage } from "../../pageContext.ts";
 import { StoryIcon } from "../../shared/glyph/StoryIcon.tsx";
+import { LAB_SCENARIO } from "../lab/labScenario.ts";
 
 /** Each scenario, explained in the words that the first visit has introduced. */
 const CHOICES: Readonly<Record<string, string>> = {
   paper: "Break five Raft nodes, and watch their logs.",
-  "three-brokers": "See how Kafka copies and keeps records.",
+  [LAB_SCENARIO]: "See how Kafka copies and keeps records.",
 };
 
 /** The two scenarios in which the first visit can continue. */

@@ -1,0 +1,2 @@
+/** The scenario in which a visitor enters the Lab. */
+export const LAB_SCENARIO = "failover";
