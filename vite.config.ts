@@ -85,11 +85,14 @@ const LESSONS: Rolldown.CodeSplittingGroup = {
   },
 };
 
-/** The components that most screens use, which would otherwise be a dozen small files. */
+/**
+ * The components that most screens use, which would otherwise be a dozen small files. The board and the tools are not
+ * among them: only the Lab, the stage and an embed have those, so a lesson does not download them.
+ */
 const SHARED: Rolldown.CodeSplittingGroup = {
   name: "shared",
   test: (id) => relative(import.meta.dirname, id).startsWith("ui"),
-  minShareCount: 3,
+  minShareCount: 4,
 };
 
 /** The entry file stays apart, because WebKit would run it a second time if a later chunk imported it. */
