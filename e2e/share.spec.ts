@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { expect, test, type Cluster } from "./cluster.ts";
+import { Cluster, expect, test } from "./cluster.ts";
 
 test(
   "a saved run file reopens with the same trace",
@@ -137,6 +137,26 @@ test("saves traces for Perfetto and ShiViz", async ({ cluster }) => {
   const shiviz = await saved(cluster, "Save ShiViz log");
   expect(shiviz.text.split("\n").length).toBeGreaterThan(100);
 });
+
+for (const [chunk, button] of [
+  ["recorder", "Save Perfetto trace"],
+  ["drawing", "Save cluster as SVG"],
+] as const) {
+  test(`“${button}” reports a failed download of its code, and works on the next try`, async ({
+    page,
+  }) => {
+    // Bypasses the fixture, whose console check would report the failed download.
+    await page.route(`**/assets/${chunk}-*`, (route) => route.abort());
+    await new Cluster(page).open();
+    await page.getByRole("button", { name: "Share", exact: true }).click();
+    await page.getByRole("button", { name: button }).click();
+    await expect(page.getByText(/^Could not load the .* Try again, or reload\.$/)).toBeVisible();
+    await page.unrouteAll();
+    const download = page.waitForEvent("download");
+    await page.getByRole("button", { name: button }).click();
+    expect((await download).suggestedFilename()).toMatch(/^chronik-/);
+  });
+}
 
 const sheet = (cluster: Cluster) => cluster.page.getByRole("dialog", { name: "Share" });
 

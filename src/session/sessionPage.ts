@@ -2,6 +2,7 @@ import type { Run } from "@chronik/core/sim";
 import { threeBrokers } from "@chronik/core/sim";
 import { explain } from "@chronik/core/view";
 import type { WorldView } from "@chronik/core/view";
+import * as recorder from "../share/recorder.ts";
 import { createWorld } from "../workerExtras.ts";
 import { applyPatch } from "./patch.ts";
 import { compared } from "./port.ts";
@@ -35,6 +36,7 @@ export class SessionPage {
 
   constructor() {
     this.#session.explain = explain;
+    this.#session.recorder = recorder;
   }
 
   ask(command: Command, growth?: Growth): void {

@@ -7,6 +7,7 @@ import type { WorldView } from "@chronik/core/view";
 import { applyPatch } from "../../session/patch.ts";
 import type { Command, FrameMessage } from "../../session/protocol.ts";
 import { Session } from "../../session/session.ts";
+import * as recorder from "../../share/recorder.ts";
 import { Allowance } from "./allowance.ts";
 import { replySchema } from "./replySchema.ts";
 
@@ -28,6 +29,7 @@ describe("replies from the sandbox", () => {
       "facts",
     );
     session.explain = explain;
+    session.recorder = recorder;
     const commands: Command[] = [
       { kind: "open", run, viewAtUs: 3_000_000 },
       { kind: "lookAt", what: { disk: "n1", partition: "orders-0", written: "orders-0" } },

@@ -1,6 +1,5 @@
 import type { PagePort } from "../../pageContext.ts";
 import { download } from "./download.ts";
-import { drawingOf } from "./drawing.ts";
 import type { Drawing } from "./drawing.ts";
 import { showsBoard } from "../../screens/lab/tools/tabs.ts";
 
@@ -20,7 +19,9 @@ export async function savePicture(
   title: string,
   fileName: string,
 ): Promise<string> {
-  const drawing = await draw(page, what, title);
+  const renderer = await import("./drawing.ts").catch(() => null);
+  if (renderer === null) return "Could not load the image renderer. Try again, or reload.";
+  const drawing = await draw(page, what, (root) => renderer.drawingOf(root, title));
   if (drawing === null) return `The ${PICTURES[what].name} is not shown on this screen.`;
   if (format === "SVG") {
     const file = `${fileName}-${what}.svg`;
@@ -37,7 +38,7 @@ export async function savePicture(
 async function draw(
   { store, dispatch }: PagePort,
   what: PictureName,
-  title: string,
+  render: (root: Element) => Promise<Drawing>,
 ): Promise<Drawing | null> {
   const { selection, route } = store.getState();
   const isHidden =
@@ -53,7 +54,7 @@ async function draw(
   }
   try {
     const root = document.querySelector(PICTURES[what].selector);
-    return root && (await drawingOf(root, title));
+    return root && (await render(root));
   } finally {
     if (mustSelect) dispatch({ kind: "select", selection });
   }
