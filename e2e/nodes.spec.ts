@@ -1,6 +1,7 @@
 import { expect, test } from "./cluster.ts";
 import { middleOf } from "./input.ts";
 import { expectReplayed } from "./replayed.ts";
+import { overlaps } from "./overlaps.ts";
 
 const ADDRESS = "?seed=1042&paused=1";
 
@@ -154,4 +155,99 @@ test("a drag around a node isolates it, and Heal and Restart appear at the fault
   await expect(cluster.node("n3")).toHaveAccessibleName(/follower/);
   await cluster.node("n3").click();
   await expect(page).toHaveURL(/select=log(:|%3A)n3/);
+});
+
+test("the ring marks what happened to a node until the next action", async ({ cluster }) => {
+  await cluster.open(ADDRESS);
+  const marks = cluster.region("Cluster").locator(".ring-change, .ring-former-crown");
+  const expectOnly = (mark: string): Promise<void> =>
+    expect(marks).toHaveAttribute("data-mark", mark);
+  await expect(marks).toHaveCount(0);
+  const { name } = await cluster.leader();
+  await cluster.kill(name);
+  await cluster.runFor(5);
+  await expectOnly("former-leader");
+  await cluster.restart(name);
+  await cluster.runFor(2);
+  await expectOnly("restarted");
+  await cluster.runCommand(`Wipe disk on ${name}`);
+  await cluster.restart(name);
+  await cluster.runFor(8);
+  await expectOnly("wiped");
+  await cluster.addNode();
+  await cluster.runFor(2);
+  await expectOnly("added");
+  await cluster.produce({ partition: "orders-0", key: "k", value: "v" });
+  await expect(marks).toHaveCount(0);
+});
+
+test("a removed node is outside the ring, without links or Restart", async ({ cluster, page }) => {
+  await cluster.open("?scenario=five-brokers&paused=1");
+  const restart = cluster.region("Cluster").getByRole("button", { name: "Restart n3" });
+  await cluster.kill("n3");
+  await cluster.runFor(5);
+  await expect(restart).toBeVisible();
+  await cluster.removeNode("n3");
+  await cluster.runFor(4);
+  await expect(page.locator('.ring [data-mark="removed"]')).toBeVisible();
+  await cluster.produce({ partition: "orders-0", key: "k", value: "v" });
+  await expect(cluster.node("n3")).toHaveAccessibleName(/without power.*, removed$/);
+  await expect(restart).toHaveCount(0);
+  await expect(cluster.linkBetween("n1", "n3")).toHaveCount(0);
+  await expect(cluster.nodes()).toHaveCount(5);
+});
+
+test("in a crowded ring, no message covers the leader's label", async ({ cluster, page }) => {
+  await cluster.open("?scenario=hundred-partitions&paused=1");
+  await cluster.kill("n2");
+  await cluster.runFor(5);
+  for (let round = 0; round < 4; round++) {
+    await cluster.runFor(0.13);
+    await expect(page.locator(".ring-flight.is-target").first()).toBeAttached();
+    expect(
+      await overlaps(page, ".cluster-label .mark-row > span", ".ring-flight > .ring-hit + *"),
+    ).toEqual([]);
+  }
+});
+
+test("no caption covers a client or a crown", async ({ cluster, page }) => {
+  await cluster.open(ADDRESS);
+  await cluster.runCommand("Start a producer for orders");
+  await cluster.runCommand("Start a consumer for orders");
+  await cluster.runFor(4);
+  await cluster.runCommand("Show the overview");
+  for (let round = 0; round < 12; round++) {
+    await cluster.runFor(0.07);
+    expect(
+      await overlaps(
+        page,
+        ".ring-caption > span",
+        ".ring .mark-pill > rect, .ring .mark-node > g > .fill-ink",
+      ),
+    ).toEqual([]);
+  }
+});
+
+test("the log fills most of the window, and aligns each role with its term", async ({
+  cluster,
+  page,
+}) => {
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await cluster.open(`${ADDRESS}&select=log:n1`);
+  const scene = (await page.locator(".selected-scene").boundingBox())!;
+  const used = async (): Promise<number> => {
+    const { y, height } = (await page.locator(".log-facts").boundingBox())!;
+    return (y + height - scene.y) / scene.height;
+  };
+  await expect.poll(used).toBeGreaterThan(0.85);
+  const lefts = await page
+    .locator(".log-status > :is(:first-child, .mark-row)")
+    .evaluateAll((all) =>
+      all.map((one) => {
+        const range = new Range();
+        range.selectNodeContents(one);
+        return Math.round(range.getBoundingClientRect().left);
+      }),
+    );
+  expect(new Set(lefts).size).toBe(1);
 });

@@ -10,6 +10,7 @@ import { Pennant } from "../marks/Pennant.tsx";
 import { Replica } from "../marks/Replica.tsx";
 import { usePicture } from "../partition/usePicture.ts";
 import { withoutTimer } from "../withoutTimers.ts";
+import { ChangeBadge, FormerCrown } from "./ChangeMarks.tsx";
 import { MARGIN, TIGHT_OVERHANG } from "./clusterLayout.ts";
 import type { LabLayout, Seat } from "./clusterLayout.ts";
 import { isUp, isVoter } from "./group.ts";
@@ -35,14 +36,13 @@ interface BrokerProps {
 /** A node in the Lab. A click selects it, or opens its menu where there is no selection. */
 export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
   const { name, seat, layout, partition, isReplica } = props;
-  const { store, dispatch } = usePage();
+  const select = useSelectNode(name);
   const act = useAct();
   // The ring shows no disk writes, and its timers redraw on their own.
   const node = usePicture(
     ({ nodes }) => nodes[name] && { ...withoutTimer(nodes[name]), write: null },
   );
   const isPressed = useView(({ selectedNode }) => selectedNode === name);
-  const isInLab = useView(({ route, embed }) => route.screen === "lab" && embed === null);
   // The board of a partition's group has this button in each row, where it covers no label.
   const canRestart = useView(
     (state) =>
@@ -52,11 +52,6 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
   const leads = useView(({ world }) => world?.partitions[partition ?? ""]?.leader === name);
   if (!node) return null;
 
-  const select = (): void => {
-    const { kind } = store.getState().selection ?? {};
-    const scene = kind === "ready" || kind === "disk" ? kind : "log";
-    dispatch({ kind: "select", selection: { kind: scene, node: name } });
-  };
   const restart =
     canRestart && node.process === "crashed" ? (
       <button
@@ -96,9 +91,11 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
           />
         ) : undefined
       }
-      onSelect={isInLab ? select : undefined}
+      onSelect={select}
       isPressed={isPressed}
     >
+      {node.wasLeader && !isReplica ? <FormerCrown radius={radius} /> : null}
+      {node.change === undefined ? null : <ChangeBadge change={node.change} radius={radius} />}
       {leads && !isReplica ? (
         <g transform={`translate(${outward * (outline + 12)} ${isTop ? 0 : -outline - 4})`}>
           <rect className="fill-ink" x={-7} y={-4} width={14} height={14} rx={3} />
@@ -108,7 +105,7 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
       {isButtonApart && restart !== null ? (
         <Label
           x={outward * outline * 1.5}
-          y={-outline - 4}
+          y={node.wasLeader ? -1.7 * radius - 2 : -outline - 4}
           anchor="middle"
           edge="bottom"
           within={[MARGIN - seat.x, layout.ring.width - seat.x - MARGIN]}
@@ -119,6 +116,18 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
     </RingNode>
   );
 });
+
+/** Shows a node in the current scene, or else its log. Undefined where there is no selection. */
+export function useSelectNode(node: string): (() => void) | undefined {
+  const { store, dispatch } = usePage();
+  const isInLab = useView(({ route, embed }) => route.screen === "lab" && embed === null);
+  const select = (): void => {
+    const { kind } = store.getState().selection ?? {};
+    const scene = kind === "ready" || kind === "disk" ? kind : "log";
+    dispatch({ kind: "select", selection: { kind: scene, node } });
+  };
+  return isInLab ? select : undefined;
+}
 
 function Timer({ name, radius }: { readonly name: string; readonly radius: number }): ReactNode {
   const node = useView(({ world }) => world?.nodes[name]);

@@ -10,7 +10,8 @@ import { laneOf } from "./lanes.ts";
 import type { End } from "./lanes.ts";
 
 /** The height of the row above the ring, which holds every client but the first. */
-export const CLIENT_ROW = 40;
+export const CLIENT_ROW = 46;
+const ROW_MIDDLE = 20;
 const WIDTH = 98;
 
 /** The first client is beside the top node. Those that do not fit in the row above share its last place. */
@@ -22,7 +23,7 @@ export function clientEnds(layout: LabLayout, clients: readonly string[]): Recor
   const left = Math.max(half + MARGIN, wanted);
   const last = Math.max(0, Math.floor((ring.width - left - half) / pitch));
   const clearance = 2 * outline + (seats[0]!.side === "above" ? 4 * box.text : 0);
-  const y = Math.max(CLIENT_ROW / 2, seats[0]!.y - clearance - CLIENT_ROW / 2);
+  const y = Math.max(ROW_MIDDLE, seats[0]!.y - clearance - ROW_MIDDLE);
   // Pushed toward the top node, the client rises to leave room for its arrow.
   const rise = Math.min(outline, 2 * (left - wanted));
   // With more nodes, the last one's label needs the room.

@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { useList } from "../../shared/hooks/useList.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
 import type { Size } from "../../shared/hooks/useSize.ts";
+import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import { showsBoard } from "../../screens/lab/tools/tabs.ts";
 import { Drawing } from "../marks/Drawing.tsx";
@@ -13,6 +14,7 @@ import { isCrowded, labLayout } from "./clusterLayout.ts";
 import type { LabLayout, Seat } from "./clusterLayout.ts";
 import { CutGesture } from "./CutGesture.tsx";
 import { CutHint, HealableCuts, Links } from "./Network.tsx";
+import { RemovedNodes } from "./RemovedNodes.tsx";
 import { Traffic } from "./Traffic.tsx";
 import { isInLab } from "../../route.ts";
 
@@ -36,12 +38,24 @@ export function Ring({ isRegion = true, ...props }: RingProps): ReactNode {
   );
 }
 
+/** The nodes on the ring, or outside it. A broker that has only left a partition's group is still in the cluster. */
+function namesOf({ world, followed }: PageState, isOutside: boolean): readonly string[] {
+  return (world?.nodeNames ?? []).filter((name) => {
+    const { isRemoved = false, process } = world!.nodes[name] ?? {};
+    return isOutside === (isRemoved && process !== "running" && followed === null);
+  });
+}
+
 function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode {
-  const names = useList(({ world }) => world?.nodeNames ?? []);
+  const names = useList((state) => namesOf(state, false));
+  const removed = useList((state) => namesOf(state, true));
   const selection = useView((state) => (isInLab(state) ? state.selection : null));
   const canCut = useView((state) => offers(state, "cut"));
   const leaders = useList(({ world }) =>
     names.filter((name) => world?.nodes[name]?.role === "leader"),
+  );
+  const crowned = useList(({ world }) =>
+    names.filter((name) => leaders.includes(name) || world?.nodes[name]?.wasLeader),
   );
   // The tools, a message and a comparison leave the ring as it is.
   const hasBoard = useView(showsBoard);
@@ -72,7 +86,7 @@ function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode
     <SceneBoxContext value={layout.box}>
       <Drawing label="Nodes and links">
         {shaded === undefined ? null : <Shade seat={shaded} layout={layout} />}
-        <Links layout={layout} names={names} leaders={leaders} isDrawn={isDrawn} />
+        <Links layout={layout} names={names} leaders={crowned} isDrawn={isDrawn} />
         {hasHint ? <CutHint layout={layout} /> : null}
         <HealableCuts layout={layout} names={names} canHeal={canCut} />
         <Clients layout={layout} names={names} ends={ends} />
@@ -84,6 +98,7 @@ function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode
             {...{ seat, layout, partition, isReplica }}
           />
         ))}
+        <RemovedNodes names={removed} />
         {canCut ? <CutGesture seats={layout.seats} names={names} /> : null}
       </Drawing>
       <Traffic layout={layout} names={names} clients={ends} isForClients={isReplica} />

@@ -11,6 +11,12 @@ export interface Area extends Spot {
 export interface Seat extends End {
   readonly side: "left" | "right" | "above" | "below";
   readonly labelWidth: number;
+  /** Moves a label above or below the node away from the middle of the ring. */
+  readonly labelShift?: {
+    readonly x: number;
+    readonly anchor: "start" | "end";
+    readonly within: readonly [left: number, right: number];
+  };
 }
 
 export interface RingLayout {
@@ -145,7 +151,20 @@ export function labLayout(width: number, height: number, contents: LabContents):
     stackedMargin: isFew ? 0.23 * width : Math.max(4.4 * box.text, 0.155 * width),
     spanMax: width * (!isFew ? 0.74 : isSmall ? 0.28 : 0.54),
   });
-  return { ...layout, box, isCrowded: isMany, isLow, isTight };
+  const seats = isMany ? layout.seats.map((seat) => withOuterLabel(seat, width)) : layout.seats;
+  return { ...layout, seats, box, isCrowded: isMany, isLow, isTight };
+}
+
+/** In a crowded ring, a centered label would be on the lane to the next node. */
+function withOuterLabel(seat: Seat, width: number): Seat {
+  const outward = Math.sign(seat.x - Math.round(width / 2));
+  if (outward === 0 || seat.side === "left" || seat.side === "right") return seat;
+  const labelShift = {
+    x: -0.5 * outward * seat.gap,
+    anchor: outward > 0 ? "start" : "end",
+    within: [2 - seat.x, width - seat.x - 2],
+  } as const;
+  return { ...seat, labelShift };
 }
 
 interface Seating extends Pick<RingLayout, "radius" | "labelRise" | "lineCount"> {

@@ -9,7 +9,8 @@ export function nodeSentence(node: NodeView): string {
   if (node.process === "crashed") {
     const down = node.hasPower ? "killed at" : "without power since";
     const disk = node.diskChange ? `, disk ${node.diskChange}` : "";
-    return `${node.name}, ${down} ${formatSeconds(node.processSinceUs)}${disk}`;
+    const removed = node.isRemoved ? ", removed" : "";
+    return `${node.name}, ${down} ${formatSeconds(node.processSinceUs)}${disk}${removed}`;
   }
   if (node.process === "stopped") return `${node.name}, stopped, ${stopReason(node)}`;
   if (node.isOutOfService) return `${node.name}, out of service`;

@@ -62,8 +62,10 @@ export function Legend(): ReactNode {
 /** The leader's matchIndex and nextIndex for a follower, below its cells. */
 export function Progress({ row: { progress }, layout }: RowParts): ReactNode {
   const hasNext = useView(showsNextIndex);
+  const { small } = useSceneBox();
   if (progress === null) return null;
-  const { cellHeight, rowGap, gap } = layout;
+  const { cellHeight, gap } = layout;
+  const rowGap = Math.min(layout.rowGap, 1.5 * small);
   return (["match", "next"] as const).map((name) => {
     if (name === "next" && !hasNext) return null;
     const index = progress[name];

@@ -16,7 +16,7 @@ import type { Picked } from "./LabDetails.tsx";
 import { EarlierStrip, stripHeight } from "./EarlierStrip.tsx";
 import { asksFor } from "./facts.ts";
 import type { LogInput } from "./facts.ts";
-import { columnsMax, isNarrow, logLayout } from "./layout.ts";
+import { columnsMax, isNarrow, labRowMax, logLayout } from "./layout.ts";
 import { Cuts, FocusOutline, Head, Positions } from "./LogGuides.tsx";
 import { LogMessages } from "./LogMessages.tsx";
 import { LogRound } from "./LogRound.tsx";
@@ -42,7 +42,7 @@ const WITH_COMMANDS: LogSpec = { kind: "log", show: ["commit", "commands"] };
 const TERMS_ONLY: LogSpec = { kind: "log", show: ["commit"] };
 
 /** The heights of the headings and of a row, in em. */
-const LAB_EM = { head: 2, rowMin: 2, stackedRowMin: 4.2, rowMax: 4.3, tallRowMax: 6.4 };
+const LAB_EM = { head: 2, rowMin: 2, stackedRowMin: 4.2 };
 
 function LabLogs({ isAnswerHidden }: Pick<SceneProps, "isAnswerHidden">): ReactNode {
   const given = useSceneBox();
@@ -63,7 +63,7 @@ function LabLogs({ isAnswerHidden }: Pick<SceneProps, "isAnswerHidden">): ReactN
     return (
       <EmptyScene words="There is no Raft log: this node keeps its metadata in its own write-ahead log." />
     );
-  const { head, rowMin, stackedRowMin, rowMax, tallRowMax } = LAB_EM;
+  const { head, rowMin, stackedRowMin } = LAB_EM;
   const footer = (
     <>
       {showsRecords ? <ClientResults /> : null}
@@ -83,9 +83,7 @@ function LabLogs({ isAnswerHidden }: Pick<SceneProps, "isAnswerHidden">): ReactN
       <Footed
         footer={footer}
         heightMin={head + count * (isNarrow(box) ? stackedRowMin : rowMin)}
-        heightMax={
-          isStage ? Infinity : head + count * (isNarrow(box) || count <= 3 ? tallRowMax : rowMax)
-        }
+        heightMax={isStage ? Infinity : head + count * labRowMax(count, isNarrow(box))}
       >
         <Logs
           spec={showsRecords ? WITH_COMMANDS : TERMS_ONLY}

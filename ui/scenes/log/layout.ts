@@ -53,6 +53,10 @@ const CELL_MIN_EM = 2.8;
 
 export const isNarrow = ({ width, small }: SceneBox): boolean => width < 47 * small;
 
+/** The greatest height of a row in the Lab, in em. Few rows share the height that many would take. */
+export const labRowMax = (rowCount: number, isStacked: boolean): number =>
+  isStacked ? 6.4 : Math.max(4.3, 30 / Math.max(3, rowCount));
+
 /** The number of full columns that a box has room for, in a lesson or in the Lab with this view. */
 export function columnsMax(box: SceneBox, lab: WorldView | null = null): number {
   const ems = box.width / box.small;
@@ -104,11 +108,11 @@ function rowLayout(
   const cuts = rows.at(-1)?.side ?? 0;
   const fixed = commitHeight + headHeight + nextHeight + clientHeight + cuts * cutHeight;
   const pitch = Math.min(
-    (isLab ? (isStacked || rows.length <= 3 ? 6.4 : 4.3) : isStacked ? 8 : 10.5) * em,
+    (isLab ? labRowMax(rows.length, isStacked) : isStacked ? 8 : 10.5) * em,
     (height - fixed) / Math.max(1, rows.length),
   );
   const rowGap = isLab
-    ? Math.min(1.2 * em, pitch * (isStacked ? 0.2 : 0.36))
+    ? Math.max(Math.min(1.2 * em, pitch * (isStacked ? 0.2 : 0.36)), pitch - 7.4 * em)
     : Math.max(6, Math.min(2 * em, pitch * (isStacked ? 0.1 : 0.22)));
   const lineHeight = isStacked ? (isLab ? 2 : 1.5) * em : 0;
   // The leader's marks go below the cells.
@@ -128,7 +132,7 @@ function rowLayout(
     rowTop: -above,
     pitch,
     radius: isLab
-      ? Math.max(0.8 * em, Math.min(1.12 * em, pitch * 0.33))
+      ? Math.max(0.8 * em, Math.min(1.12 * em, pitch * 0.33), pitch * 0.16)
       : Math.max(0.95 * em, Math.min(1.85 * em, pitch * 0.29)),
     cutYs: rows.flatMap(({ side }, at) =>
       side > (rows[at - 1]?.side ?? 0) ? gridY + at * pitch + (side - 0.5) * cutHeight : [],
