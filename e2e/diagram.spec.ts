@@ -1,5 +1,6 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "./cluster.ts";
+import { overlaps } from "./overlaps.ts";
 
 test("an explanation's steps seek the run, replay it, and lead to all events", async ({
   cluster,
@@ -66,4 +67,26 @@ test("the diagram of all events zooms, scrubs, and opens a message's menu", asyn
   await expect
     .poll(async () => Math.abs(before - 0.06 - (await cluster.seconds())))
     .toBeLessThan(0.02);
+});
+
+test("on a phone, all events are a diagram above a list, and no cross is on a label", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?seed=1042&paused=1");
+  await cluster.runCommand("Start a producer for orders");
+  await cluster.runCommand("Start a consumer for orders");
+  await cluster.runFor(4);
+  await cluster.kill("n2");
+  await cluster.runFor(5);
+  await page.setViewportSize({ width: 390, height: 844 });
+  await cluster.runCommand("Show all events");
+  await expect(page.locator(".all-events-future > span")).toBeInViewport({ ratio: 1 });
+  await expect(page.locator(".tools .events li").nth(1)).toBeInViewport();
+  const crosses = ".ladder > g > path.stroke-bad.round";
+  for (let round = 0; round < 6; round++) {
+    await cluster.runFor(0.3);
+    await expect(page.locator(crosses).first()).toBeAttached();
+    expect(await overlaps(page, ".ladder-message .mark-label", crosses)).toEqual([]);
+  }
 });

@@ -80,3 +80,16 @@ test("an embedded page has one list of events, also with the Events tab open", a
   await expect(openTab(page)).toHaveText("Events");
   await expect(page.getByRole("searchbox")).toBeFocused();
 });
+
+test("a group's buttons are in a column beside its text", async ({ cluster, page }) => {
+  await cluster.open("?seed=1042&paused=1");
+  await cluster.runCommand("Start a consumer for orders");
+  await cluster.runFor(5);
+  await cluster.runCommand("Show producers, consumers and groups");
+  const group = page.locator(".tools").getByRole("region", { name: "Group readers" });
+  const { x, width } = (await group.boundingBox())!;
+  for (const name of [/^Rebalance /, /^Expire /]) {
+    const box = (await group.getByRole("button", { name }).boundingBox())!;
+    expect(box.x + box.width).toBeCloseTo(x + width, 0);
+  }
+});

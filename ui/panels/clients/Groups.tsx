@@ -18,32 +18,36 @@ function Group({ group }: { group: GroupView }) {
   const shown = isLong ? offsets.toSorted((a, b) => b.lag - a.lag).slice(0, OFFSETS_MAX) : offsets;
   return (
     <section className="group small" aria-label={`Group ${name}`}>
-      <p>
-        <b>{name}</b> <span className={state === "stable" ? "quiet" : "tone-warn"}>{state}</span>
-        <span className="quiet">
-          ,{" "}
-          {protocol === "consumer" ? (
-            <>
-              <Word of="KIP-848">KIP-848</Word>, epoch
-            </>
-          ) : (
-            <Word of="generation">generation</Word>
-          )}{" "}
-          {generation}, coordinated by {coordinator}
-        </span>{" "}
+      <div className="group-row">
+        <p className="grow">
+          <b>{name}</b> <span className={state === "stable" ? "quiet" : "tone-warn"}>{state}</span>
+          <span className="quiet">
+            ,{" "}
+            {protocol === "consumer" ? (
+              <>
+                <Word of="KIP-848">KIP-848</Word>, epoch
+              </>
+            ) : (
+              <Word of="generation">generation</Word>
+            )}{" "}
+            {generation}, coordinated by {coordinator}
+          </span>
+        </p>
         {members.length === 0 ? null : <GroupButton action={{ kind: "rebalance", group: name }} />}
-      </p>
+      </div>
       <ul>
         {members.map(({ id, isLeader, epoch, assignment }) => (
-          <li key={id}>
-            <span className="code">{id}</span>
-            {isLeader ? " (group leader)" : ""}
-            {epoch === undefined ? "" : ` (epoch ${epoch})`}{" "}
-            <span className={assignment === null ? "quiet" : ""}>
-              {assignment === null || assignment.length === 0
-                ? "no partitions"
-                : partitionRanges(assignment)}
-            </span>{" "}
+          <li key={id} className="group-row">
+            <p className="grow">
+              <span className="code">{id}</span>
+              {isLeader ? " (group leader)" : ""}
+              {epoch === undefined ? "" : ` (epoch ${epoch})`}{" "}
+              <span className={assignment === null ? "quiet" : ""}>
+                {assignment === null || assignment.length === 0
+                  ? "no partitions"
+                  : partitionRanges(assignment)}
+              </span>
+            </p>
             <GroupButton action={{ kind: "expireMember", group: name, member: id }} />
           </li>
         ))}

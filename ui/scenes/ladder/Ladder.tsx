@@ -135,7 +135,7 @@ const Arrow = memo(function Arrow(props: ArrowShape & { readonly isLit: boolean 
       <path className="ladder-arrow mark-stroke" d={d} />
       {label === null ? null : (
         <g transform={`${translate(label.center)} rotate(${upright.toFixed(1)})`}>
-          <Label x={0} y={0} anchor="middle" width={label.width} className="ladder-note" isStrong>
+          <Label x={0} y={0} anchor="middle" width={label.width} className="ladder-label" isStrong>
             {message.label}
           </Label>
         </g>

@@ -118,7 +118,11 @@ export function place(
     const hasArrived = message.fate === "arrived";
     const stop: Point = [between(start, target, lastGap)[0], target[1]];
     const own = dots.get(message);
-    const cross = (point: Point): Point | null => (message.fate === "lost" ? point : null);
+    const cross = (point: Point): Point | null => {
+      if (message.fate !== "lost") return null;
+      taken.push(square(point, GLYPH_HALF));
+      return point;
+    };
     if (own === undefined)
       return {
         message,
@@ -155,10 +159,10 @@ export function place(
     if (glyph !== null) taken.push(square(glyph, GLYPH_HALF));
     return { message, from, to, glyph, label };
   };
-  // A message that stops short has the least choice of places, so it goes first.
-  const arrows = messages
-    .toSorted((a, b) => Number(a.fate === "arrived") - Number(b.fate === "arrived"))
-    .map(arrowOf);
+  // A message that stops short has the least choice of places, so it goes first, and a faint one has no choice.
+  const choiceOf = (one: LaneMessage): number =>
+    one.fate === "arrived" ? 2 : Number(dots.has(one));
+  const arrows = messages.toSorted((a, b) => choiceOf(a) - choiceOf(b)).map(arrowOf);
 
   const noteOf = (
     notes: readonly string[],

@@ -28,7 +28,8 @@ export function useTab(): Tab | null {
     const { selection, cutDraft, embed } = state;
     // The nodes to isolate are picked on the ring.
     if (selection === null || cutDraft !== null) return null;
-    const hasRoom = showsBoard(state) || (!isPhone && embed === null);
+    const hasRoom =
+      showsBoard(state) || (embed === null && (!isPhone || selection.kind === "messages"));
     return hasRoom ? (TAB_OF[selection.kind] ?? null) : null;
   });
 }

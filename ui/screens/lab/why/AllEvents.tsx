@@ -138,6 +138,7 @@ function Diagram(): ReactNode {
           onClick={onClick}
           onKeyDown={onKeyDown}
         >
+          <div className="all-events-now" style={{ top: playheadY, width }} />
           <div ref={layer}>
             <svg
               width={width}
@@ -148,7 +149,11 @@ function Diagram(): ReactNode {
               <Ladder model={model} frame={frame} lit={lit} />
             </svg>
           </div>
-          <div className="all-events-future" style={{ top: playheadY, width }} aria-hidden="true">
+          <div
+            className="all-events-future"
+            style={{ top: playheadY + 2, width }}
+            aria-hidden="true"
+          >
             <span ref={clock} />
           </div>
         </div>
