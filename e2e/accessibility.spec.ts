@@ -91,7 +91,7 @@ for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(
     }
     await page.keyboard.press("m");
     await expect(cluster.region("Comparison")).toBeVisible();
-    await expectNoAxeViolations(page, "Metrics");
+    await expectNoAxeViolations(page, "an empty comparison");
     await runInPalette(page, "Scorecard: run the planned tests");
     await expect(page.getByRole("button", { name: /^Watch: / }).first()).toBeVisible();
     await expectNoAxeViolations(page, "the scorecard");

@@ -50,3 +50,35 @@ test("Undo survives a reload, and Redo reverses it", async ({ cluster, page }) =
   await expect(cluster.node("n2")).toHaveAccessibleName(/without power/);
   await expectReplayed(cluster);
 });
+
+test("without another branch, the comparison says how to create one", async ({ cluster, page }) => {
+  await cluster.open("?seed=1042&paused=1&select=compare");
+  const comparison = cluster.region("Comparison");
+  await expect(page.getByRole("group", { name: "Branch comparison" })).toBeVisible();
+  await expect(comparison).toContainText("To compare two branches");
+  await expect(comparison.getByRole("table")).toHaveCount(0);
+  await page.keyboard.press("m");
+  await expect(comparison).toBeHidden();
+});
+
+test("Show metrics compares the totals with the newest other branch", async ({ cluster, page }) => {
+  await cluster.open("?seed=1042&paused=1");
+  const start = await cluster.seconds();
+  await cluster.runFor(2);
+  await cluster.at(start);
+  await cluster.produce({ partition: "orders-0", key: "k", value: "v" });
+  await cluster.showDisk("n3");
+  await page.getByRole("button", { name: "Take a snapshot" }).click();
+  await cluster.runFor(1);
+  await cluster.runCommand("Show metrics");
+  const comparison = cluster.region("Comparison");
+  for (const name of ["Readable records", "Snapshots taken"]) {
+    const cells = comparison.getByRole("row", { name }).getByRole("cell");
+    await expect(cells).toHaveText(["0", "1", "+1"]);
+  }
+  await expect(comparison.getByRole("img", { name: /^n3’s log: \d+ B; peak/ })).toBeVisible();
+  await page.keyboard.press("m");
+  await expect(comparison).toBeHidden();
+  const compare = page.getByRole("button", { name: "Compare with branch A" });
+  await expect(compare).toHaveAttribute("aria-pressed", "false");
+});

@@ -30,3 +30,35 @@ test("the scorecard shows an error if its worker cannot start", async ({ cluster
   const sheet = page.getByRole("dialog", { name: "Scorecard" });
   await expect(sheet.getByRole("alert")).toContainText("their worker failed to start");
 });
+
+test("the invariants' menu opens the scorecard beside the Kafka columns", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?seed=1042&paused=1");
+  const chip = page.getByRole("button", { name: /invariants hold/ });
+  await chip.click();
+  await page.getByRole("button", { name: /^Scorecard/ }).click();
+  const sheet = page.getByRole("dialog", { name: "Scorecard" });
+  await expect(sheet.getByRole("list", { name: "Tests" })).toBeVisible();
+  const { x, width } = (await sheet.boundingBox())!;
+  expect(x + width).toBeLessThanOrEqual((await cluster.partition("orders-0").boundingBox())!.x);
+  await page.keyboard.press("Escape");
+  await expect(chip).toBeFocused();
+  await chip.click();
+  await expect(page.getByRole("group", { name: "Invariants" })).toBeVisible();
+
+  await runInPalette(page, "Scorecard: run the planned tests");
+  await expect(sheet).toBeFocused();
+});
+
+test("the scorecard opens from the stage, which has no menu of invariants", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?scenario=paper&paused=1");
+  await page.getByRole("button", { name: "Present" }).click();
+  await expect(page.getByRole("button", { name: /invariants hold/ })).toHaveCount(0);
+  await runInPalette(page, "Scorecard: run the planned tests");
+  await expect(page.getByRole("dialog", { name: "Scorecard" })).toContainText(/passed: \d+/);
+});

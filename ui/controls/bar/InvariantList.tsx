@@ -2,12 +2,14 @@ import type { SafetyRuleView } from "@chronik/core/view";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { useView } from "../../pageContext.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
+import { toggleDialog } from "../command/perform.ts";
 import { SAFETY_ICONS } from "./safetyText.ts";
 import type { SafetyStatus } from "./safetyText.ts";
 
 /** Lists the invariants, starting with those that were violated or waived. */
 export function InvariantList() {
   const safety = useView((state) => state.world?.safety ?? null);
+  const isEmbedded = useView(({ embed }) => embed !== null);
   if (safety === null) return null;
   const { violation } = safety;
   const statusOf = ({ name, waivedFor }: SafetyRuleView): SafetyStatus =>
@@ -25,6 +27,11 @@ export function InvariantList() {
         <p className="tone-bad">
           {violation.text} The run stopped at {formatSeconds(violation.atUs)}.
         </p>
+      )}
+      {isEmbedded ? null : (
+        <button type="button" className="link tool-link" onClick={() => toggleDialog("scorecard")}>
+          Scorecard: run the planned tests
+        </button>
       )}
       <ul>
         {rules.map((rule) => (

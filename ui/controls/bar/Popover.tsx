@@ -1,5 +1,6 @@
-import { useId, useRef, useState } from "react";
+import { useEffect, useId, useRef, useState } from "react";
 import type { ComponentProps, KeyboardEvent, ReactNode, ToggleEvent } from "react";
+import { takeFocus } from "../../shared/frame.ts";
 import { keyOf } from "../../shared/keys.ts";
 
 interface PopoverProps {
@@ -8,16 +9,29 @@ interface PopoverProps {
   readonly buttonProps?: ComponentProps<"button">;
   readonly className: string;
   readonly side: "start" | "end-side";
+  /** Opens the popover without a click, and gives it this name and the focus. */
+  readonly openAs?: string | undefined;
+  readonly onClose?: () => void;
   /** Receives a function that closes the popover. */
   readonly children: (close: () => void) => ReactNode;
 }
 
 /** A button and the native popover that it opens. */
-export function Popover({ label, button, buttonProps, className, side, children }: PopoverProps) {
+export function Popover(props: PopoverProps): ReactNode {
+  const { label, button, buttonProps, className, side, openAs, onClose, children } = props;
   const [isOpen, setOpen] = useState(false);
   const invoker = useRef<HTMLButtonElement>(null);
   const id = useId();
   const close = (): void => document.getElementById(id)?.hidePopover();
+  useEffect(() => {
+    const sheet = openAs === undefined ? null : document.getElementById(id);
+    sheet?.showPopover();
+    return () => sheet?.hidePopover();
+  }, [openAs, id]);
+  // An empty sheet is not displayed, so it cannot take the focus yet.
+  useEffect(() => {
+    if (isOpen && openAs !== undefined) takeFocus(document.getElementById(id));
+  }, [isOpen, openAs, id]);
   // A popover is rendered in the top layer, so CSS needs the button's page coordinates to position it.
   const anchor = ({ currentTarget: { style } }: ToggleEvent<HTMLElement>): void => {
     const { left = 0, right = 0, bottom = 0 } = invoker.current?.getBoundingClientRect() ?? {};
@@ -49,9 +63,13 @@ export function Popover({ label, button, buttonProps, className, side, children 
         popover="auto"
         className="sheet"
         role="dialog"
-        aria-label={label}
+        aria-label={openAs ?? label}
+        tabIndex={openAs === undefined ? undefined : -1}
         onBeforeToggle={anchor}
-        onToggle={({ newState }) => setOpen(newState === "open")}
+        onToggle={({ newState }) => {
+          setOpen(newState === "open");
+          if (newState === "closed") onClose?.();
+        }}
       >
         {isOpen ? children(close) : null}
       </div>

@@ -47,7 +47,6 @@ export function TopBar({ children, onShare }: TopBarProps): ReactNode {
 }
 
 export function SiteMenu({ onShare }: MenuProps): ReactNode {
-  const { dispatch } = usePage();
   const isPhone = useIsPhone();
   const screen = useView(({ route }) => route.screen);
   const hasClusterKeys = !useView(hasOwnRuns);
@@ -57,18 +56,6 @@ export function SiteMenu({ onShare }: MenuProps): ReactNode {
         <div className="menu-sheet">
           {isPhone && screen === "lesson" ? <About /> : null}
           {isPhone ? <Links onShare={onShare} close={close} /> : null}
-          {screen === "lab" ? (
-            <button
-              type="button"
-              className="button bare"
-              onClick={() => {
-                close();
-                dispatch({ kind: "select", selection: { kind: "compare" } });
-              }}
-            >
-              <Icon name="metrics" /> Metrics
-            </button>
-          ) : null}
           <PresentButton className="bare" />
           <DialogButton name="glossary" close={close}>
             <Icon name="legend" /> Glossary

@@ -1,5 +1,4 @@
 import { HelpDialog } from "../../panels/notice/HelpDialog.tsx";
-import { ScorecardDialog } from "../../panels/scorecard/ScorecardDialog.tsx";
 import { ShareDialog } from "../../panels/share/ShareDialog.tsx";
 import { GlossaryDialog } from "./GlossaryDialog.tsx";
 
@@ -7,6 +6,7 @@ import { GlossaryDialog } from "./GlossaryDialog.tsx";
 export const DIALOGS = {
   help: HelpDialog,
   glossary: GlossaryDialog,
-  scorecard: ScorecardDialog,
+  // The menu of the invariants shows it.
+  scorecard: null,
   share: ShareDialog,
 };

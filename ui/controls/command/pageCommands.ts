@@ -1,7 +1,7 @@
 import { DIALS_FIRST } from "../focusTargets.ts";
 import type { PageState, ScenarioTitle, ShareKind } from "../../page.ts";
 import { isInLab, isOnStage } from "../../route.ts";
-import { does, shows } from "./command.ts";
+import { does, firstReason, shows } from "./command.ts";
 import type { Command } from "./command.ts";
 import { panelCommands, selects } from "./panelCommands.ts";
 import { showsBoard } from "../../screens/lab/tools/tabs.ts";
@@ -22,14 +22,8 @@ export function pageCommands(state: PageState): readonly Command[] {
     },
     presentCommand(state),
     ...panelCommands(state),
-    {
-      ...base,
-      id: "figures",
-      name: "Show metrics",
-      words: "counts lag delta since compare baseline",
-      key: "M",
-      does: selects(state.selection?.kind === "compare" ? null : { kind: "compare" }),
-    },
+    metricsCommand(state),
+    scorecardCommand(state),
     ...OTHERS,
     ...SHARES.map(([what, name, words]): Command => ({
       id: `share:${what}`,
@@ -49,6 +43,41 @@ export function pageCommands(state: PageState): readonly Command[] {
       does: does({ kind: "setTheme", theme: choice }),
     })),
   ];
+}
+
+/** Toggles the comparison with the newest other branch. Users' tests run it by this name. */
+function metricsCommand({ selection, comparison, branch }: PageState): Command {
+  const other = comparison?.name ?? branch.others.at(-1)?.name;
+  return {
+    ...base,
+    id: "figures",
+    name: "Show metrics",
+    words: "compare branches comparison counts lag",
+    key: "M",
+    does:
+      selection?.kind === "compare"
+        ? [...does({ kind: "compare", branch: null }), ...selects(null)]
+        : other === undefined
+          ? selects({ kind: "compare" })
+          : does({ kind: "compare", branch: other }),
+  };
+}
+
+/** The scorecard is in the menu of the invariants, which only the Lab's top bar has. */
+function scorecardCommand(state: PageState): Command {
+  const hasBar = isInLab(state) && !isOnStage(state);
+  const toLab = does({ kind: "navigate", to: { screen: "lab", isProjected: false } });
+  return {
+    ...base,
+    id: "scorecard",
+    name: "Scorecard: run the planned tests",
+    words: "verdicts assertions scenarios",
+    disabledReason: firstReason([
+      state.realBrokers != null,
+      "The scorecard needs a simulated cluster. Open a scenario first.",
+    ]),
+    does: [...(hasBar ? [] : toLab), ...shows("scorecard")],
+  };
 }
 
 /** The Lab or, from there, the screen that its run belongs to. */
@@ -85,13 +114,6 @@ const OTHERS: readonly Command[] = [
     name: "Configure the network and timers",
     words: "dials latency loss election timeout heartbeat fsync nodes options",
     does: selects({ kind: "admin" }, DIALS_FIRST),
-  },
-  {
-    ...base,
-    id: "scorecard",
-    name: "Scorecard: run the planned tests",
-    words: "verdicts assertions scenarios",
-    does: shows("scorecard"),
   },
   {
     ...base,

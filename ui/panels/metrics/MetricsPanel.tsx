@@ -1,5 +1,4 @@
 import type { EventView } from "@chronik/core/view";
-import { useEffect } from "react";
 import type { ReactNode } from "react";
 import { isPlain } from "../../controls/command/groupScope.ts";
 import { plainText } from "../../shared/glyph/Rich.tsx";
@@ -19,7 +18,7 @@ import { LogSizes } from "./LogSizes.tsx";
 import { metricRows } from "./metrics.ts";
 import { TableHead } from "../../shared/TableHead.tsx";
 
-/** Compares the displayed state with another branch at the same time, or else with a baseline. */
+/** Compares the displayed state with another branch at the same time. */
 export function MetricsPanel(): ReactNode {
   const comparison = useView((state) => state.comparison);
   const world = useView((state) => state.world);
@@ -27,36 +26,14 @@ export function MetricsPanel(): ReactNode {
   return (
     <section className="metrics" aria-label="Comparison">
       {comparison === null ? (
-        <SinceBaseline world={world} />
+        <p className="metrics-head quiet">
+          To compare two branches, go back in time and act differently. Then choose Compare in the
+          time bar.
+        </p>
       ) : (
         <BetweenBranches mine={currentBranchWorld(world, comparison)} comparison={comparison} />
       )}
     </section>
-  );
-}
-
-function SinceBaseline({ world }: { readonly world: ComparedWorld }): ReactNode {
-  const { dispatch } = usePage();
-  const baseline = useView((state) => state.baseline);
-  useEffect(() => {
-    if (baseline === null) dispatch({ kind: "resetBaseline" });
-  }, [baseline, dispatch]);
-  const other = baseline ?? world;
-  const since = formatSeconds(other.nowUs);
-  return (
-    <>
-      <div className="metrics-head">
-        <p>Changes since {since}</p>
-        <button
-          type="button"
-          className="button"
-          onClick={() => dispatch({ kind: "resetBaseline" })}
-        >
-          Reset baseline
-        </button>
-      </div>
-      <Tables other={other} mine={world} titles={[since, "now"]} />
-    </>
   );
 }
 

@@ -35,7 +35,7 @@ interface Metric {
   readonly text: (value: number) => string;
 }
 
-/** One metric at two points in time, formatted. */
+/** One metric in two branches, formatted. */
 export interface MetricRow {
   readonly name: string;
   readonly was: string;

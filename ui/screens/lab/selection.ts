@@ -11,7 +11,7 @@ const PANEL_TITLES = {
   faults: "Clients",
   admin: "Cluster",
   events: "Events",
-  compare: "Metrics",
+  compare: "Branch comparison",
 } as const;
 
 /** For example "Overview", "orders-0" or "n3’s Disk". */

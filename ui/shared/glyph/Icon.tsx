@@ -36,7 +36,6 @@ const SHAPES = {
   story: ["M2.5 3.5h11v9h-11zM6.5 3.5v9M3.5 6h2M3.5 8h2"],
   more: ["", [3.5, 8, 12.5].map((x) => circle(x, 8, 0.5)).join("")],
   find: [`${circle(7.2, 7.2, 4.8)}M11 11l3 3`],
-  metrics: ["", "M3.8 8.5h.4v4h-.4zM7.8 3.5h.4v9h-.4zM11.8 6.5h.4v6h-.4z"],
   send: ["M2.5 8h11M9.5 4l4 4-4 4"],
   power: ["M8 2v5.5M4.8 4a5 5 0 1 0 6.4 0"],
   scissors: [`${circle(4, 4.5, 2)}${circle(4, 11.5, 2)}M5.6 5.7l8 6.3M5.6 10.3l8-6.3`],

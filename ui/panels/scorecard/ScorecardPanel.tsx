@@ -1,18 +1,18 @@
 import { useEffect, useState } from "react";
+import type { ReactNode } from "react";
 import { Icon } from "../../shared/glyph/Icon.tsx";
-import { useIsPhone } from "../../shared/layout.ts";
-import { Dialog } from "../notice/Dialog.tsx";
 import { usePage } from "../../pageContext.ts";
 import type { Scorecard, ScorecardTest, Verdict } from "./scorecard.ts";
 
 /** Runs the planned tests and shows their results. */
-export function ScorecardDialog({ onClose }: { onClose: () => void }) {
+export function ScorecardPanel({ onClose }: { onClose: () => void }): ReactNode {
   const { tests, problem } = useScorecard();
   const verdicts = tests.flatMap(({ verdict }) => verdict ?? []);
   const passed = verdicts.filter(({ difference }) => difference === null);
   const isOver = tests.length > 0 && verdicts.length === tests.length;
   return (
-    <Dialog name="Scorecard" title="Scorecard" className="scorecard" onClose={onClose}>
+    <div className="rules invariants scorecard">
+      <h2>Scorecard</h2>
       <p className="small quiet">
         The cluster’s planned tests. They run now, on the same code that runs this page.
       </p>
@@ -21,7 +21,7 @@ export function ScorecardDialog({ onClose }: { onClose: () => void }) {
         <p aria-live="polite" aria-busy={!isOver}>
           {isOver ? null : (
             <progress aria-label="Test progress" max={tests.length} value={verdicts.length} />
-          )}{" "}
+          )}
           <b>
             {isOver
               ? `${passed.length} of ${tests.length} passed`
@@ -29,18 +29,17 @@ export function ScorecardDialog({ onClose }: { onClose: () => void }) {
           </b>
         </p>
       )}
-      <ul className="rules" aria-label="Tests">
+      <ul aria-label="Tests">
         {tests.map((test) => (
           <Row key={test.title} test={test} onClose={onClose} />
         ))}
       </ul>
-    </Dialog>
+    </div>
   );
 }
 
 function Row({ test, onClose }: { test: ScorecardTest; onClose: () => void }) {
   const { dispatch } = usePage();
-  const isPhone = useIsPhone();
   const { title, about, verdict } = test;
   const watch = verdict?.watch ?? null;
   return (
@@ -57,8 +56,7 @@ function Row({ test, onClose }: { test: ScorecardTest; onClose: () => void }) {
               aria-label={`Watch: ${title}`}
               onClick={() => {
                 dispatch(watch);
-                // On a phone, the dialog would cover the cluster.
-                if (isPhone) onClose();
+                onClose();
               }}
             >
               Watch
