@@ -17,6 +17,7 @@ import {
   openWindow,
   play,
   resetLongTasks,
+  SLOWDOWN,
   watch,
 } from "./pageBrowser.ts";
 import { measureExperiments } from "./pageExperiments.ts";
@@ -33,6 +34,7 @@ import {
 } from "./pageRuns.ts";
 import { measurePaper } from "./pagePaper.ts";
 import { measureLab, measureScenes } from "./pageScenes.ts";
+import type { LabOptions } from "./pageScenes.ts";
 import { scrubAcross } from "./pageScrub.ts";
 import { servePage } from "./pageServer.ts";
 import type { PageServer } from "./pageServer.ts";
@@ -59,6 +61,8 @@ Builds the page and measures it in a headless Chromium.
   NAME        load, frames, story, scenes, lab, paper, lectures, experiments, workshop, calm, busy, heap, scrub or undo (default: all)
   --quick     watch the heap for one minute instead of ten, and measure undo once instead of three times
   --events N  number of events in the scrubbed run (default: 1000000)
+  --only A,B  in lab, measure only the views whose names contain A or B, five times each
+  --slow N    in lab, slow the CPU down N times (default: ${SLOWDOWN})
   --dist DIR  measure an existing build
   --base DIR  compare frames, lab and undo with another build
   --json      print JSON instead of a table
@@ -70,6 +74,7 @@ interface Setting {
   readonly base: PageServer | undefined;
   readonly quick: boolean;
   readonly events: number;
+  readonly lab: LabOptions;
 }
 
 type Part = (setting: Setting) => Promise<readonly Figure[]>;
@@ -79,7 +84,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   frames: ({ browser, server, base }) => measureFrames(browser, server.origin, base?.origin),
   story: ({ browser, server }) => measureStory(browser, server.origin),
   scenes: ({ browser, server }) => measureScenes(browser, server.origin),
-  lab: ({ browser, server, base }) => measureLab(browser, server.origin, base?.origin),
+  lab: ({ browser, server, base, lab }) => measureLab(browser, server.origin, base?.origin, lab),
   paper: ({ browser, server }) => measurePaper(browser, server.origin),
   lectures: ({ browser, server }) => measureLectures(browser, server.origin),
   experiments: ({ browser, server }) => measureExperiments(browser, server.origin),
@@ -99,6 +104,8 @@ export async function measurePage(args: readonly string[]): Promise<void> {
     options: {
       quick: { type: "boolean", default: false },
       events: { type: "string", default: String(EVENTS) },
+      only: { type: "string" },
+      slow: { type: "string", default: String(SLOWDOWN) },
       json: { type: "boolean", default: false },
       base: { type: "string" },
       dist: { type: "string" },
@@ -110,6 +117,8 @@ export async function measurePage(args: readonly string[]): Promise<void> {
   if (!Number.isInteger(events) || events < 1) {
     refuse(`--events must be a positive integer; received "${values.events}".`, USAGE);
   }
+  const lab = { only: values.only?.split(",") ?? [], slowdown: Number(values.slow) };
+  if (!(lab.slowdown >= 1)) refuse(`--slow must be at least 1; received "${values.slow}".`, USAGE);
   const names = positionals.length === 0 ? Object.keys(PARTS) : positionals;
   const folder =
     values.dist === undefined ? await buildPage() : existingFolder("bench", values.dist);
@@ -121,7 +130,7 @@ export async function measurePage(args: readonly string[]): Promise<void> {
   const figures: Figure[] = [{ ...pace, value: await paceMs(browser) }];
   for (const name of names) {
     showProgress(`${name} ...`);
-    const setting = { browser, server, base, events, quick: values.quick };
+    const setting = { browser, server, base, events, lab, quick: values.quick };
     figures.push(...(await undisturbed(PARTS[name]!, setting)));
   }
   showProgress("");

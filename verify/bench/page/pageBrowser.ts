@@ -8,7 +8,7 @@ const VIEWPORT = { width: 1440, height: 900 };
 /** A long run is simulated before it is shown. */
 const OPEN_TIMEOUT_MS = 1_200_000;
 /** Approximates a school computer. */
-const SLOWDOWN = 4;
+export const SLOWDOWN = 4;
 
 export function launchBrowser(): Promise<Browser> {
   return chromium.launch({
@@ -26,6 +26,13 @@ export async function openWindow(browser: Browser, options: BrowserContextOption
   page.on("pageerror", (error) => {
     throw error;
   });
+  return page;
+}
+
+/** Opens a window that plays at exactly the chosen speed, so that two builds draw the same part of a run. */
+export async function openSteadyWindow(browser: Browser): Promise<Page> {
+  const page = await openWindow(browser, { serviceWorkers: "block" });
+  await page.addInitScript(() => localStorage.setItem("autoSlow", "off"));
   return page;
 }
 
@@ -48,9 +55,9 @@ export async function play(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Play", exact: true }).click();
 }
 
-export async function slowDown(page: Page): Promise<void> {
+export async function slowDown(page: Page, rate = SLOWDOWN): Promise<void> {
   const devtools = await page.context().newCDPSession(page);
-  await devtools.send("Emulation.setCPUThrottlingRate", { rate: SLOWDOWN });
+  await devtools.send("Emulation.setCPUThrottlingRate", { rate });
 }
 
 export interface Smoothness {

@@ -1,7 +1,7 @@
 import type { Browser, Page } from "@playwright/test";
 import { median, sum } from "d3-array";
 import { fixFrameRate } from "../../../e2e/frameRate.ts";
-import { leader, openWindow, play, watch } from "./pageBrowser.ts";
+import { leader, openSteadyWindow, play, watch } from "./pageBrowser.ts";
 import { paperWithProducer } from "./pagePaper.ts";
 import { linkTo } from "./pageRuns.ts";
 import type { Figure } from "./pageTable.ts";
@@ -40,7 +40,7 @@ export async function measureFrames(
 }
 
 async function openPlaying(browser: Browser, address: string): Promise<Page> {
-  const page = await openWindow(browser, { serviceWorkers: "block" });
+  const page = await openSteadyWindow(browser);
   await page.addInitScript(fixFrameRate);
   await page.goto(address);
   await leader(page).first().waitFor();

@@ -1,7 +1,7 @@
 import type { Browser } from "@playwright/test";
 import { median } from "d3-array";
 import type { Run } from "../../../core/sim/index.ts";
-import { openRun, openWindow, play, slowDown, watch } from "./pageBrowser.ts";
+import { openRun, openSteadyWindow, openWindow, play, slowDown, watch } from "./pageBrowser.ts";
 import { paperWithProducer } from "./pagePaper.ts";
 import { everySubject, linkTo } from "./pageRuns.ts";
 import type { Figure } from "./pageTable.ts";
@@ -60,6 +60,7 @@ const LAB_AT_US = 15_000_000;
 const LAB_WARM_UP_MS = 2_000;
 const LAB_WATCH_MS = 5_000;
 const LAB_FPS_MIN = 50;
+const LAB_ROUNDS = 5;
 
 interface LabView {
   readonly name: string;
@@ -68,28 +69,42 @@ interface LabView {
   readonly selection?: string;
 }
 
+export interface LabOptions {
+  /** Measures only the views whose names contain one of these, each five times; empty for all views, once. */
+  readonly only: readonly string[];
+  readonly slowdown: number;
+}
+
 /** Measures each view of the Lab on a slow computer. Two builds take turns, so that other load affects both alike. */
 export async function measureLab(
   browser: Browser,
   origin: string,
   baseline: string | undefined,
+  { only, slowdown }: LabOptions,
 ): Promise<readonly Figure[]> {
   const kafka = { run: everySubject(), endsAtUs: LAB_AT_US };
   const views: readonly LabView[] = [
     { name: "Lab", ...kafka },
     ...SELECTIONS.map((selection) => ({ name: `Lab with ${selection}`, ...kafka, selection })),
     { name: "Raft as in the paper", ...paperWithProducer() },
-  ];
+  ].filter(({ name }) => only.length === 0 || only.some((part) => name.includes(part)));
+  if (views.length === 0) throw new Error(`No view of the Lab matches "${only.join(",")}".`);
   const figures: Figure[] = [];
   for (const view of views) {
-    const what = `${view.name}, CPU 4x slower: frames per second`;
-    figures.push({ what, value: await labFps(browser, origin, view), unit: "", min: LAB_FPS_MIN });
-    if (baseline !== undefined)
-      figures.push({
-        what: "    the baseline",
-        value: await labFps(browser, baseline, view),
-        unit: "",
-      });
+    const [rates, baseRates]: [number[], number[]] = [[], []];
+    while (rates.length < (only.length === 0 ? 1 : LAB_ROUNDS)) {
+      rates.push(await labFps(browser, origin, view, slowdown));
+      if (baseline !== undefined) baseRates.push(await labFps(browser, baseline, view, slowdown));
+    }
+    const what = `${view.name}, CPU ${slowdown}x slower: frames per second`;
+    figures.push({ what, value: median(rates)!, unit: "", min: LAB_FPS_MIN });
+    if (baseline === undefined) continue;
+    const ratios = rates.map((rate, at) => rate / baseRates[at]!);
+    const listed = ratios.map((ratio) => ratio.toFixed(2)).join(", ");
+    figures.push(
+      { what: "    the baseline", value: median(baseRates)!, unit: "" },
+      { what: `    of the baseline (${listed})`, value: 100 * median(ratios)!, unit: "%" },
+    );
   }
   return figures;
 }
@@ -98,12 +113,13 @@ async function labFps(
   browser: Browser,
   origin: string,
   { run, endsAtUs, selection }: LabView,
+  slowdown: number,
 ): Promise<number> {
-  const page = await openWindow(browser, { serviceWorkers: "block" });
+  const page = await openSteadyWindow(browser);
   const select = selection === undefined ? "" : `select=${selection}&`;
   await openRun(page, `${origin}/${linkTo(run, endsAtUs).replace("?", `?${select}`)}`, endsAtUs);
   await play(page);
-  await slowDown(page);
+  await slowDown(page, slowdown);
   await page.waitForTimeout(LAB_WARM_UP_MS);
   const { fps } = await watch(page, LAB_WATCH_MS);
   // The page falls back to the overview if the object does not exist.
