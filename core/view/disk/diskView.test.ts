@@ -242,6 +242,19 @@ describe("segments", () => {
     expect(view.earlierCount).toBe(21);
   });
 
+  test.each([
+    ["orders-0.20076446.00000000000000000000.log", { text: "orders-0", partition: "orders-0" }],
+    ["a.b-c-12.g7s1.0a1b2c3d.00000000000000000042.first.log", { partition: "a.b-c-12" }],
+    ["snapshot-0000000000-00000000000000000120.snap", { text: "snapshot up to 120" }],
+    [
+      "snapshot-0000000000-00000000000000000120.snap.tmp",
+      { text: "unfinished snapshot up to 120" },
+    ],
+  ])("the file %s is described by its contents", (name, described) => {
+    const view = new Disk().see(file(new Uint8Array(9), { name }));
+    expect(view.otherFiles).toMatchObject([{ file: name, ...described }]);
+  });
+
   test("other files are listed with a description", () => {
     const { bytes } = segment(1, 1, RECORDS);
     const view = new Disk().see(file(bytes), file(new Uint8Array(9), { name: "lost.tmp" }));

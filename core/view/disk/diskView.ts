@@ -97,7 +97,7 @@ export class DiskViews {
       removedSegmentCount: Math.max(0, (logs[0]?.segment ?? 1) - 1),
       otherFiles: files
         .filter(({ name }) => !logNames.has(name))
-        .map((file) => fileView(node, file, this.#textOf(file.name))),
+        .map((file) => otherFileView(node, file)),
       items,
       earlierCount: recordCount - items.filter(isRecord).length,
       unreadable: firstUnreadable(logs, bytes),
@@ -127,11 +127,6 @@ export class DiskViews {
       lastSequence = log.lastSequence;
     }
     return logs;
-  }
-
-  #textOf(file: string): string {
-    const snapshot = snapshotOfFileName(file);
-    return snapshot === null ? file : `snapshot up to ${snapshot.index}`;
   }
 }
 
@@ -190,6 +185,18 @@ const isRecord = ({ kind }: DiskItemView): boolean =>
   kind !== "segmentHeader" && kind !== "torn" && kind !== "damaged";
 
 const reallyDurableBytes = (file: DiskFile): number => file.durableBytes - file.liedBytes;
+
+/** A partition's files start with its name, its Raft group if it has one, and its topic's id. */
+const PARTITION_FILE = /^(.+-\d+)(?:\.g\d+(?:s\d+)?)?\.[0-9a-f]{8}\./;
+
+function otherFileView(node: string, file: DiskFile): DiskFileView {
+  const partition = PARTITION_FILE.exec(file.name)?.[1];
+  if (partition !== undefined) return { ...fileView(node, file, partition), partition };
+  const finalName = file.name.replace(/\.tmp$/, "");
+  const snapshot = snapshotOfFileName(finalName);
+  const kind = finalName === file.name ? "snapshot" : "unfinished snapshot";
+  return fileView(node, file, snapshot === null ? file.name : `${kind} up to ${snapshot.index}`);
+}
 
 function fileView(node: string, file: DiskFile, text: string): DiskFileView {
   const { name, sizeBytes, liedBytes, isNameDurable } = file;

@@ -48,6 +48,8 @@ export interface DiskFileView {
   readonly isNameDurable: boolean;
   /** A label such as "snapshot up to 120". */
   readonly text: string;
+  /** Set for a file of a partition, such as "orders-0". */
+  readonly partition?: string;
 }
 
 export interface SegmentView extends DiskFileView {

@@ -1,10 +1,10 @@
-import type { DiskFileView, DiskItemView, DiskView } from "@chronik/core/view";
-import { useState } from "react";
+import type { DiskItemView, DiskView } from "@chronik/core/view";
+import { useCallback, useState } from "react";
 import type { ReactNode } from "react";
 import { useAct, useNodeId, useView } from "../../pageContext.ts";
 import { useDetails } from "../../shared/hooks/useDetails.ts";
-import { bytesText } from "../../shared/timeText.ts";
 import { Bytes } from "./Bytes.tsx";
+import { Files } from "./Files.tsx";
 import { Records } from "./Records.tsx";
 
 /** The selected item; `byte` is an offset within it. */
@@ -19,6 +19,7 @@ export function DiskContents({ node }: { readonly node: string }): ReactNode {
   const [picked, setPicked] = useState<Picked | null>(null);
   /** The offset in the last log file at which a power loss is previewed, or null. */
   const [cutAt, setCutAt] = useState<number | null>(null);
+  const pickRecord = useCallback((id: string) => setPicked({ id, byte: null }), []);
   useDetails("disk", node);
   useDetails("cutAt", cutAt);
   if (disk === undefined) return <p className="quiet">Reading the disk…</p>;
@@ -59,7 +60,7 @@ export function DiskContents({ node }: { readonly node: string }): ReactNode {
             earlierCount={disk.earlierCount}
             selected={shown.id}
             keptUntil={cutAt === null ? Infinity : (disk.cut?.lastSequence ?? Infinity)}
-            onSelect={(id) => setPicked({ id, byte: null })}
+            onSelect={pickRecord}
           />
           <Bytes
             node={node}
@@ -100,60 +101,6 @@ function Note({ disk: { node, note } }: { readonly disk: DiskView }): ReactNode 
       ) : null}
     </>
   );
-}
-
-/** Earlier files of each kind are only counted. */
-const FILES_MAX = 4;
-
-/** The log's segments and the other files, filled to their sizes. */
-function Files({ disk }: { readonly disk: DiskView }): ReactNode {
-  const { segments, otherFiles, removedSegmentCount, segmentBytesMax } = disk;
-  const shown = [...segments.slice(-FILES_MAX), ...otherFiles.slice(-FILES_MAX)];
-  const hiddenCount = segments.length + otherFiles.length - shown.length;
-  return (
-    <ul className="disk-files" aria-label="Files">
-      {removedSegmentCount === 0 ? null : <li>{removedSegmentCount} removed</li>}
-      {hiddenCount === 0 ? null : <li>{hiddenCount} older</li>}
-      {shown.map((file) => {
-        const { id, text, sizeBytes, durableBytes, liedBytes, isNameDurable } = file;
-        const capacity = Math.max(1, sizeBytes, "segment" in file ? segmentBytesMax : 0);
-        const parts = {
-          durable: durableBytes,
-          lied: liedBytes,
-          cache: sizeBytes - durableBytes - liedBytes,
-        };
-        return (
-          <li key={id} className="disk-file" title={fileText(file)}>
-            <span className={isNameDurable ? "disk-fill" : "disk-fill is-nameless"}>
-              {Object.entries(parts).map(([state, bytes]) =>
-                bytes === 0 ? null : (
-                  <i
-                    key={state}
-                    className={`is-${state}`}
-                    style={{ width: `${(100 * bytes) / capacity}%` }}
-                  />
-                ),
-              )}
-            </span>
-            {text} · {bytesText(sizeBytes)}
-          </li>
-        );
-      })}
-    </ul>
-  );
-}
-
-function fileText({
-  file,
-  sizeBytes,
-  durableBytes,
-  liedBytes,
-  isNameDurable,
-}: DiskFileView): string {
-  const parts = [`${file}: ${sizeBytes} bytes, ${durableBytes} of them durable`];
-  if (liedBytes > 0) parts.push(`${liedBytes} falsely reported as durable`);
-  if (!isNameDurable) parts.push("directory entry not synced yet");
-  return parts.join(", ");
 }
 
 interface PowerLossProps {

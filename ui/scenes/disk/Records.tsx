@@ -1,5 +1,5 @@
 import type { DiskItemView } from "@chronik/core/view";
-import { memo } from "react";
+import { memo, useLayoutEffect, useRef } from "react";
 import type { KeyboardEvent, ReactNode } from "react";
 import { useBrush } from "../../shared/brush.ts";
 import { Cell } from "../marks/Cell.tsx";
@@ -14,10 +14,11 @@ interface RecordsProps {
   readonly selected: string;
   /** The last record that survives the previewed power loss. */
   readonly keptUntil: number;
+  /** Must keep its identity, or every cell renders again. */
   readonly onSelect: (id: string) => void;
 }
 
-/** One cell per record, in log order. */
+/** One cell per record, in log order, on a line that scrolls back from the newest. */
 export function Records({
   items,
   earlierCount,
@@ -25,6 +26,13 @@ export function Records({
   keptUntil,
   onSelect,
 }: RecordsProps): ReactNode {
+  const strip = useRef<HTMLDivElement>(null);
+  // The newest record is in view anyway, and measuring would cost a layout for every write.
+  const older = selected === items.at(-1)?.id ? null : selected;
+  useLayoutEffect(() => {
+    const cell = older && strip.current?.querySelector<HTMLElement>("[aria-selected=true]");
+    if (cell) showSideways(cell, strip.current!);
+  }, [older]);
   const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
     const step = { ArrowLeft: -1, ArrowRight: 1 }[keyOf(event)];
     if (step === undefined) return;
@@ -33,46 +41,66 @@ export function Records({
     event.currentTarget.querySelectorAll<HTMLElement>("[role=option]")[at]?.focus();
   };
   return (
-    <div
-      className="disk-records"
-      role="listbox"
-      aria-label="Records"
-      aria-orientation="horizontal"
-      onKeyDown={onKeyDown}
-    >
-      {earlierCount === 0 ? null : <span aria-hidden="true">{earlierCount} older</span>}
-      {items.map((item) => (
-        <div
-          key={item.id}
-          role="option"
-          aria-selected={item.id === selected}
-          aria-label={`${[itemTitle(item), stateText(item)].filter(Boolean).join(", ")}: ${item.text}`}
-          tabIndex={item.id === selected ? 0 : -1}
-          onFocus={() => onSelect(item.id)}
-          onClick={() => onSelect(item.id)}
-        >
-          <RecordMark item={item} isLost={item.sequence > keptUntil} />
-        </div>
-      ))}
+    <div className="disk-strip" ref={strip}>
+      <div
+        className="disk-records"
+        role="listbox"
+        aria-label="Records"
+        aria-orientation="horizontal"
+        onKeyDown={onKeyDown}
+      >
+        {earlierCount === 0 ? null : <span aria-hidden="true">{earlierCount} older</span>}
+        {items.map((item) => (
+          <Record
+            key={item.id}
+            item={item}
+            isSelected={item.id === selected}
+            isLost={item.sequence > keptUntil}
+            onSelect={onSelect}
+          />
+        ))}
+      </div>
     </div>
   );
 }
 
-interface RecordMarkProps {
+/** Unlike `scrollIntoView`, this leaves the page where it is, so a slider stays under the pointer. */
+function showSideways(cell: Element, strip: Element): void {
+  const [inner, outer] = [cell.getBoundingClientRect(), strip.getBoundingClientRect()];
+  if (inner.left < outer.left || inner.right > outer.right)
+    strip.scrollLeft += inner.left - (outer.left + outer.right) / 2;
+}
+
+interface RecordProps extends Pick<RecordsProps, "onSelect"> {
   readonly item: DiskItemView;
+  readonly isSelected: boolean;
   readonly isLost: boolean;
 }
 
-const RecordMark = memo(function RecordMark({ item, isLost }: RecordMarkProps): ReactNode {
+const Record = memo(function Record({
+  item,
+  isSelected,
+  isLost,
+  onSelect,
+}: RecordProps): ReactNode {
   const { small } = useSceneBox();
   const { lit, brush } = useBrush(item.ref ?? `disk:${item.id}`);
   const size = { width: 3.3 * small, height: 2.3 * small };
   const text = item.kind === "entry" ? String(item.index) : WORDS[item.kind];
   const look = isLost ? "empty" : lookOf(item);
   return (
-    <svg className={lit ? "is-lit" : undefined} {...size} {...brush}>
-      <Cell x={0} y={0} {...size} look={look} hue={hueOf(item)} text={text} textSize={small} />
-    </svg>
+    <div
+      role="option"
+      aria-selected={isSelected}
+      aria-label={`${[itemTitle(item), stateText(item)].filter(Boolean).join(", ")}: ${item.text}`}
+      tabIndex={isSelected ? 0 : -1}
+      onFocus={() => onSelect(item.id)}
+      onClick={() => onSelect(item.id)}
+    >
+      <svg className={lit ? "is-lit" : undefined} {...size} {...brush}>
+        <Cell x={0} y={0} {...size} look={look} hue={hueOf(item)} text={text} textSize={small} />
+      </svg>
+    </div>
   );
 });
 
