@@ -48,3 +48,25 @@ test("the Lab commits and aborts transactions, which a KIP-848 group reads", asy
   await expect(page.getByRole("img", { name: "orders-0: c3 reads" })).toBeVisible();
   await expectReplayed(cluster);
 });
+
+test("on a phone, each partition's name is clear of its leader's mark", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?seed=1042&paused=1");
+  await cluster.showPanel("Clients");
+  await page.getByRole("button", { name: "Start transactional producer" }).click();
+  await cluster.runFor(3);
+  await page.setViewportSize({ width: 390, height: 844 });
+  const scene = cluster.region("Scene");
+  for (const name of ["orders-0", "orders-1", "orders-2"]) {
+    const mark = scene.getByRole("button", { name: `leader of ${name}` }).locator(".mark-body");
+    const label = scene.getByText(name, { exact: true });
+    // The marks slide to their places in the narrow layout.
+    await expect(async () => {
+      const [above, below] = [(await mark.boundingBox())!, (await label.boundingBox())!];
+      expect(Math.abs(above.x - below.x)).toBeLessThan(above.width);
+      expect(above.y + above.height).toBeLessThanOrEqual(below.y);
+    }).toPass({ timeout: 5_000 });
+  }
+});

@@ -22,11 +22,13 @@ interface RowProps {
 export const PartitionRow = memo(function PartitionRow(
   props: RowProps & Pick<TransactionLayout, "nodeX" | "nodeSize" | "isWide">,
 ): ReactNode {
-  const { row, place, nodeX, nodeSize, isWide } = props;
+  const { row, place, nodeX, isWide } = props;
   const { text: em } = useSceneBox();
   const { name, leader, note, cells, stableOffset } = row;
   const { columns, cellY, cellHeight } = place;
-  const y = cellY + cellHeight / 2 + 0.18 * nodeSize;
+  // A narrow row has the partition's name below the node, which must end where the cells do.
+  const nodeSize = isWide ? props.nodeSize : Math.min(props.nodeSize, cellHeight);
+  const y = isWide ? cellY + cellHeight / 2 + 0.18 * nodeSize : cellY + cellHeight - nodeSize / 2;
   const offsetsY = cellY + cellHeight + 0.8 * em;
   const names = phrase("ink", name, `…${name.slice(name.lastIndexOf("-"))}`);
   const labelX = nodeX + nodeSize / 2 + 0.7 * em;
@@ -58,13 +60,13 @@ export const PartitionRow = memo(function PartitionRow(
       )}
       <Cells cells={cells} columns={columns} y={cellY} height={cellHeight} outlinedTo={Infinity} />
       <Offsets columns={columns} y={offsetsY} hasRoomLeft={isWide} />
-      {leader === null ? null : <Positions row={row} place={place} />}
+      {leader === null ? null : <Positions row={row} place={place} left={nodeX + nodeSize / 2} />}
     </g>
   );
 }, isEqual);
 
-/** The last stable offset, and the high watermark while it is ahead. */
-function Positions({ row, place }: RowProps): ReactNode {
+/** The last stable offset, and the high watermark while it is ahead. Their labels stay right of `left`. */
+function Positions({ row, place, left }: RowProps & { readonly left: number }): ReactNode {
   const { text: em, width } = useSceneBox();
   const { stableOffset, stableOffsetBefore: was, highWatermark } = row;
   const { band, columns, cellY, cellHeight } = place;
@@ -88,10 +90,10 @@ function Positions({ row, place }: RowProps): ReactNode {
       <PositionLine
         {...line}
         x={stableX}
-        label={label("Last stable offset", "LSO", stableOffset, border - 2)}
+        label={label("Last stable offset", "LSO", stableOffset, border - 2 - left)}
         tone="client"
         was={was === null || isHeldBack ? null : { x: edgeX(columns, was), value: was }}
-        within={[0, border - 2]}
+        within={[left, border - 2]}
         mark="last-stable-offset"
       />
     </>
