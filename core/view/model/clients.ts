@@ -23,6 +23,8 @@ export interface BrokerPartView {
   readonly groups: readonly GroupView[];
   /** The recent assignments of simulated group members, oldest first. */
   readonly assignments?: readonly AssignmentView[];
+  /** The recent periods in which a partition had no live leader, oldest first. */
+  readonly outages?: readonly OutageView[];
   /** Null until the run uses transactions. */
   readonly transactions?: TransactionsView | null;
   /** Absent unless an external client has connected. */
@@ -93,6 +95,14 @@ export interface LossView {
 
 /** The partitions that a group member reads from a given time on. */
 export type AssignmentView = AssignmentChange;
+
+/** A period in which a partition had no leader, or its leader was down or paused. */
+export interface OutageView {
+  readonly partition: string;
+  readonly fromUs: number;
+  /** Null while the outage lasts. */
+  readonly toUs: number | null;
+}
 
 /** The state of the external clients of a test cluster, as far as their requests reveal it. */
 export interface ExternalClientsView {

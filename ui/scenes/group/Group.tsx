@@ -11,6 +11,7 @@ import type { Area } from "../partition/layout.ts";
 import { Fitted } from "../partition/parts.tsx";
 import { phrase } from "../partition/picture.ts";
 import { useSceneBox } from "../sceneBox.ts";
+import { isPause } from "./groupPicture.ts";
 import type { GroupPicture, Span } from "./groupPicture.ts";
 
 /** The least height of the title, the members and the events together, and of a lane. */
@@ -191,15 +192,15 @@ function Lane({
               {...area}
               x={x}
               width={at < spans.length - 1 ? width : Math.max(2, xOf(Infinity) - x - 2)}
-              look={span.reader === null ? "lost" : "solid"}
+              look={isPause(span) ? "lost" : "solid"}
               hue="record"
             />
             <Label
               x={x + 0.5 * em}
               y={centerOf(area)[1]}
-              within={[x + 2, x + width - 2]}
+              within={[x + 2, x + width - (width < 4 * em ? 2 : 0.4 * em)]}
               size={width < 4 * em ? small : em}
-              tone={span.reader === null ? "bad" : "inverse"}
+              tone={isPause(span) ? "bad" : "inverse"}
               isStrong
             >
               <Fitting texts={[...labelsOf(span), ""]} />
@@ -211,8 +212,10 @@ function Lane({
   );
 }
 
-function labelsOf({ reader, fromUs, toUs }: Span): readonly string[] {
+function labelsOf({ reader, isLeaderless, fromUs, toUs }: Span): readonly string[] {
   const seconds = `${((toUs - fromUs) / 1e6).toFixed(1)} s`;
+  if (isLeaderless)
+    return [`no live leader for ${seconds}`, "no live leader", "no leader", seconds];
   return reader === null
     ? [`paused for ${seconds}`, `paused ${seconds}`, seconds]
     : [`${reader} reads`, reader];

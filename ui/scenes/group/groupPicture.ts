@@ -1,4 +1,10 @@
-import type { ClientView, ExternalMemberView, GroupView, WorldView } from "@chronik/core/view";
+import type {
+  ClientView,
+  ExternalMemberView,
+  GroupView,
+  OutageView,
+  WorldView,
+} from "@chronik/core/view";
 import { phrase } from "../partition/picture.ts";
 import type { Phrase } from "../partition/picture.ts";
 
@@ -33,6 +39,8 @@ export interface Span {
   readonly fromUs: number;
   readonly toUs: number;
   readonly reader: string | null;
+  /** Set if the reader has no live partition leader to fetch from. */
+  readonly isLeaderless?: true;
 }
 
 /** The partitions that a simulated or external member reads from a given time on. */
@@ -84,7 +92,11 @@ export function groupsPicture(
       .filter(({ topic }) => topics.some((one) => one.topic === topic))
       .map((one) => ({
         name: one.name,
-        spans: spansOf(own, one, nowUs).filter((span) => span.toUs > fromUs),
+        spans: spansOf(own, one, nowUs)
+          .flatMap((span) =>
+            splitAt(span, world.outages?.filter(({ partition }) => partition === one.name) ?? []),
+          )
+          .filter((span) => span.toUs > fromUs),
       }));
     const members = [
       ...consumers.map((one) => simulatedMember(one, own, isIncremental)),
@@ -119,8 +131,11 @@ function changesOf({ assignments = [], external }: WorldView): readonly Change[]
 
 const usesKip848 = ({ groupProtocol }: ClientView): boolean => groupProtocol === "consumer";
 
+export const isPause = ({ reader, isLeaderless }: Span): boolean =>
+  reader === null || isLeaderless === true;
+
 function pausesOf(lanes: GroupPicture["lanes"]): Phrase {
-  const count = lanes.filter(({ spans }) => spans.some(({ reader }) => reader === null)).length;
+  const count = lanes.filter(({ spans }) => spans.some(isPause)).length;
   const share = `${count} of ${lanes.length}`;
   return count === 0
     ? phrase("quiet", "stable")
@@ -185,4 +200,22 @@ function spansOf(
     if (reader !== (starts.at(-1)?.reader ?? null)) starts.push({ fromUs: atUs, reader });
   }
   return starts.map((start, at) => ({ ...start, toUs: starts[at + 1]?.fromUs ?? nowUs }));
+}
+
+/** Cuts a partition's outages out of the period in which a member was its reader. */
+function splitAt(span: Span, outages: readonly OutageView[]): Span[] {
+  if (span.reader === null) return [span];
+  const parts: Span[] = [];
+  let { fromUs } = span;
+  for (const outage of outages) {
+    const gap = {
+      fromUs: Math.max(fromUs, outage.fromUs),
+      toUs: Math.min(span.toUs, outage.toUs ?? Infinity),
+    };
+    if (gap.toUs <= gap.fromUs) continue;
+    if (fromUs < gap.fromUs) parts.push({ ...span, fromUs, toUs: gap.fromUs });
+    parts.push({ ...span, ...gap, isLeaderless: true });
+    fromUs = gap.toUs;
+  }
+  return parts.length > 0 && fromUs === span.toUs ? parts : [...parts, { ...span, fromUs }];
 }
