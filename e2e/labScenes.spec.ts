@@ -1,5 +1,6 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "./cluster.ts";
+import type { Cluster } from "./cluster.ts";
 import { auditText } from "./lessonAudit.ts";
 
 test("the Log scene shows the leader's progress, and describes the entry that is picked", async ({
@@ -95,4 +96,52 @@ test("a phone shows a resent record's effect beside the step's button", async ({
   await page.goto("/?chapter=clients&step=5-result&projector=1");
   await expect(page.getByRole("list", { name: "Client" })).toContainText("state machine: a, a");
   expect(await auditText(page, 12)).toEqual([]);
+});
+
+/** Starts a producer and a consumer, whose group creates an internal topic. */
+async function withTraffic(cluster: Cluster): Promise<void> {
+  await cluster.open("?seed=1042&paused=1");
+  await cluster.runCommand("Start a producer for orders");
+  await cluster.runCommand("Start a consumer for orders");
+  await cluster.runFor(6);
+}
+
+test("the Partition scene credits the running producer, and folds the tabs of internal topics", async ({
+  cluster,
+  page,
+}) => {
+  await withTraffic(cluster);
+  await cluster.runCommand("Show orders-1");
+  const scene = cluster.region("Scene");
+  await expect(scene).toContainText(/Client c2\d+ acknowledged/);
+  const text = (await scene.textContent())!;
+  const [acknowledged, stored] = [/c2(\d+) acknowledged/, /High watermark (\d+)/].map((pattern) =>
+    Number(pattern.exec(text)![1]),
+  );
+  expect(acknowledged).toBeGreaterThan(0);
+  expect(acknowledged).toBeLessThanOrEqual(stored!);
+
+  const tabs = cluster.region("Partitions");
+  expect(await tabs.evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
+  expect(await cluster.leaderOf("__consumer_offsets", 1)).toMatch(/^n\d$/);
+  expect((await new AxeBuilder({ page }).setLegacyMode(true).analyze()).violations).toEqual([]);
+  await tabs.getByRole("button", { name: "Internal" }).click();
+  await cluster.partition("__consumer_offsets-1").click();
+  await expect(page).toHaveURL(/select=partition:__consumer_offsets-1/);
+});
+
+test("at 1280 × 720, the Disk scene has one line of files, and shows all of a record's bytes", async ({
+  cluster,
+  page,
+}) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await withTraffic(cluster);
+  await cluster.runFor(20);
+  await cluster.showDisk("n1");
+  const files = page.getByRole("list", { name: "Files" });
+  await expect(files).toContainText(/\d partition files/);
+  expect((await files.boundingBox())!.height).toBeLessThan(40);
+  await cluster.diskRecords().filter({ hasText: "data" }).last().click();
+  await expect(cluster.diskRecords().last()).toBeInViewport({ ratio: 1 });
+  await expect(cluster.disk().getByRole("gridcell").last()).toBeInViewport({ ratio: 1 });
 });

@@ -281,4 +281,6 @@ export interface History {
   readonly staleReads: readonly StaleRead[];
   /** A transaction's records and offsets enter `acknowledged` and `commits` when its commit succeeds. */
   readonly transactions?: readonly TransactionRecord[];
+  /** The number of a client's acknowledged records in a partition, including those that a bounded history dropped. */
+  acknowledgedCount?(client: number, topic: string, partition: number): number;
 }

@@ -40,6 +40,8 @@ export class HistoryLog implements History {
   #requestCount = 0;
   readonly #operations: OperationRecord[] = [];
   readonly #acknowledgedEnds = new Map<PartitionKey, number>();
+  /** By partition, and then by client. */
+  readonly #acknowledgedCounts = new Map<PartitionKey, Map<number, number>>();
   readonly #acknowledged: AcknowledgedRecord[] = [];
   readonly unacknowledged: UnacknowledgedRecord[] = [];
   readonly reads: ReadRun[] = [];
@@ -147,10 +149,17 @@ export class HistoryLog implements History {
     this.#acknowledged.push(record);
     // Check here too, because one request can acknowledge many records.
     if (this.#acknowledged.length >= 2 * OTHERS_KEPT) this.#forget();
-    if (record.acks !== -1) return;
     const key = partitionKey(record.topic, record.partition);
+    const counts = this.#acknowledgedCounts.get(key) ?? new Map<number, number>();
+    counts.set(record.client, (counts.get(record.client) ?? 0) + 1);
+    this.#acknowledgedCounts.set(key, counts);
+    if (record.acks !== -1) return;
     const end = Math.max(record.offset + 1, this.acknowledgedEnd(key));
     this.#acknowledgedEnds.set(key, end);
+  }
+
+  acknowledgedCount(client: number, topic: string, partition: number): number {
+    return this.#acknowledgedCounts.get(partitionKey(topic, partition))?.get(client) ?? 0;
   }
 
   /** The offset after the partition's last record acknowledged with acks=all. */

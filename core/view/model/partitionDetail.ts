@@ -61,6 +61,8 @@ export interface PartitionDetailView {
   /** The records that each node removed in its latest truncation. */
   readonly truncated: Readonly<Record<string, readonly RecordView[]>>;
   readonly reads: readonly ReadView[];
+  /** The running producers that write to the partition's topic. */
+  readonly writers?: readonly WriterView[];
   /**
    * The followers that the partition leader knows to be behind its log, by node. Each was last caught up at
    * `sinceUs`, and leaves the ISR once that is more than `limitUs` ago. One that has never caught up is omitted.
@@ -77,6 +79,13 @@ export type DecisionView =
       readonly added: readonly string[];
       readonly removed: readonly string[];
     };
+
+/** A running producer's share of a partition. */
+export interface WriterView {
+  readonly client: string;
+  /** The number of its acknowledged records in this partition. A transaction's records count once it commits. */
+  readonly acknowledgedCount: number;
+}
 
 /** One client's reads from a partition. For the interactive client, this is its latest read. */
 export interface ReadView {

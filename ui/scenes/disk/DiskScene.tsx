@@ -10,7 +10,6 @@ import { useView } from "../../pageContext.ts";
 import { Drawing } from "../marks/Drawing.tsx";
 import { EmptyScene } from "../marks/EmptyScene.tsx";
 import { Label, Span } from "../marks/Label.tsx";
-import { runningText } from "../partition/producerPicture.ts";
 import { usePicture } from "../partition/usePicture.ts";
 import type { SceneProps } from "../scene.ts";
 import { SceneBoxContext, useSceneBox } from "../sceneBox.ts";
@@ -31,6 +30,8 @@ import { isInLab } from "../../route.ts";
 
 /** Any further replicas go into the footer. */
 const REPLICA_ROWS_MAX = 3;
+/** The usual height of the files, the records and one record's bytes, for which the Lab's drawing leaves room. */
+const CONTENTS_EM = 32;
 
 /** The path of a node's newest writes and, in the Lab, the contents of its disk. */
 export function DiskScene(props: SceneProps<DiskSpec>): ReactNode {
@@ -41,7 +42,10 @@ export function DiskScene(props: SceneProps<DiskSpec>): ReactNode {
   const pathBox = useMemo(
     () => ({
       ...box,
-      height: Math.max(12 * box.small, Math.min(19 * box.small, 0.36 * box.height)),
+      height: Math.max(
+        12 * box.small,
+        Math.min(19 * box.small, box.height - CONTENTS_EM * box.small),
+      ),
     }),
     [box],
   );
@@ -68,7 +72,6 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
   const partition = useView((state) => (followed === null ? partitionOf(spec, state) : null));
   const sent = useView((state) => state.world?.sent);
   const invites = useView(({ lesson }) => lesson === null || lesson.phase === "exercise");
-  const running = useView(({ world }) => world && runningText(world, partition?.topic));
   const isSyncing = useView(({ world }) => world?.readies[name]?.gate?.state === "writing");
   const unsyncedBytes = useView(({ world }) => {
     const disk = isLab ? world?.disks[name] : undefined;
@@ -166,7 +169,6 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
           band={layout.footer}
           partition={partition}
           sent={sent}
-          running={running}
           replicas={replicas}
           others={replicas.filter((one) => !shown.includes(one))}
         />

@@ -4,6 +4,8 @@ import { Actionable } from "../marks/Actionable.tsx";
 import { Cell } from "../marks/Cell.tsx";
 import { ClientPill, useClientName } from "../marks/ClientPill.tsx";
 import { Fitting, Label, Span } from "../marks/Label.tsx";
+import { sendersOf, writersOf } from "../partition/producerPicture.ts";
+import { usePicture } from "../partition/usePicture.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { MARGIN } from "./diskLayout.ts";
 import type { Band } from "./diskLayout.ts";
@@ -15,8 +17,6 @@ interface FooterProps {
   readonly band: Band;
   readonly partition: PartitionView | null;
   readonly sent: readonly SentRecordView[];
-  /** The total of the running producers, whose records are not in `sent`; null if there are none. */
-  readonly running: string | null;
   readonly replicas: readonly NodeFacts[];
   /** The replicas that have no row of their own. */
   readonly others: readonly NodeFacts[];
@@ -26,8 +26,12 @@ const CELLS_MAX = 4;
 
 /** The records that the producer believes are safe, and the ones that the other replicas hold. */
 export function Footer(props: FooterProps): ReactNode {
-  const { band, partition, sent, running, replicas, others } = props;
-  const client = useClientName("Producer");
+  const { band, partition, sent, replicas, others } = props;
+  const hasSent = sent.some((record) => record.partition === partition?.name);
+  // The footer has room for one client, and the user's comes first.
+  const writers = usePicture((world) => (hasSent ? [] : writersOf(world, [partition?.name ?? ""])));
+  const { clients, counts } = sendersOf(writers?.slice(0, 1) ?? [], hasSent);
+  const client = useClientName("Producer", clients);
   const box = useSceneBox();
   const size = Math.max(
     Math.min(band.height * 0.6, box.small * 2.5),
@@ -43,8 +47,7 @@ export function Footer(props: FooterProps): ReactNode {
   const share = (box.width - 2 * MARGIN) / (others.length + weight);
   const producerWidth = weight * share;
   const labels = (): readonly string[] => {
-    if (!sent.some((record) => record.partition === partition?.name))
-      return running === null ? [] : [`${running} in ${partition?.topic}`];
+    if (!hasSent) return counts[0]?.texts ?? [];
     if (partition === null || acknowledged.length === 0) return ["acknowledged: none"];
     return [acknowledgedLabel(sent, partition.name), "acknowledged"];
   };
@@ -55,7 +58,7 @@ export function Footer(props: FooterProps): ReactNode {
       {partition === null ? null : (
         <>
           <Actionable
-            of="client:c1"
+            of={`client:${clients[0]}`}
             label={client}
             x={MARGIN - 3}
             y={y - size / 2 - 3}

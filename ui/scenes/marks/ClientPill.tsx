@@ -30,7 +30,9 @@ export function ClientPill(props: ClientPillProps): ReactNode {
   );
 }
 
-/** The user's client has one name throughout the Lab. A lesson calls it by its role, as its text does. */
-export function useClientName(role: string): string {
-  return useView(({ selection }) => (selection ? "Client c1" : role));
+/** A client has one name throughout the Lab. A lesson calls it by its role, as its text does. */
+export function useClientName(role: string, clients: readonly string[] = ["c1"]): string {
+  const isNamed = useView(({ selection }) => selection != null);
+  if (clients.length > 1) return `${role}s`;
+  return isNamed ? `Client ${clients[0]}` : role;
 }

@@ -23,7 +23,7 @@ interface ProducerProps {
 export function Producer({ producer, layout, aside }: ProducerProps): ReactNode {
   const { width, small } = useSceneBox();
   const { pill, list, isColumn, settingsY } = layout;
-  const client = useClientName("Producer");
+  const client = useClientName("Producer", producer.clients);
   const [x, y] = centerOf(pill);
   const settings = isColumn ? producer.settings : producer.settings.slice(-1);
   const fates = producer.records.map(({ key, fate }) => `${key}: ${fate.texts[0]}`).slice(-5);
@@ -47,7 +47,12 @@ export function Producer({ producer, layout, aside }: ProducerProps): ReactNode 
         </span>
         {aside}
       </Label>
-      <Actionable of="client:c1" label={[client, ...fates].join(". ")} {...pill} isRound>
+      <Actionable
+        of={`client:${producer.clients[0]}`}
+        label={[client, ...fates].join(". ")}
+        {...pill}
+        isRound
+      >
         <ClientPill {...pill} x={x} y={y} text={client} mark="producer" />
       </Actionable>
       {isColumn ? (
@@ -66,12 +71,12 @@ interface RecordsProps {
 
 /** One entry per record, newest last, or first in the Lab. Entries shrink before the oldest ones are left out. */
 function List({
-  producer: { records, running, heading, isNewestFirst },
+  producer: { records, counts, heading, isNewestFirst },
   area,
 }: RecordsProps): ReactNode {
   const { text: em, small } = useSceneBox();
   const hasSent = records.some(({ id }) => id !== 0);
-  const headings = [running ?? "", hasSent ? heading : ""].filter((text) => text !== "");
+  const headings = hasSent ? [...counts, phrase("ink", heading)] : counts;
   // The record that has not been sent yet has a heading of its own.
   const leadOf = ({ id }: SentPicture): number => (id === 0 ? 1.9 * em : 0);
   const top = area.y + headings.length * 1.6 * em;
@@ -90,10 +95,15 @@ function List({
   const indent = width + 0.5 * em;
   return (
     <>
-      {headings.map((text, at) => (
-        <Label key={at} x={area.x} y={area.y + (0.7 + 1.6 * at) * em} isStrong>
-          {text}
-        </Label>
+      {headings.map((words, at) => (
+        <Fitted
+          key={at}
+          phrase={words}
+          x={area.x}
+          y={area.y + (0.7 + 1.6 * at) * em}
+          width={area.width}
+          isStrong
+        />
       ))}
       {shown.map((record, at) => (
         <g
@@ -132,7 +142,7 @@ function List({
 }
 
 /** A line of records, and the fate of the most notable one. */
-function Summary({ producer: { records, running }, area }: RecordsProps): ReactNode {
+function Summary({ producer: { records, counts }, area }: RecordsProps): ReactNode {
   const { text: em, small } = useSceneBox();
   const line = { ...area, height: 1.5 * em, records };
   const textY = area.y + 2.25 * em;
@@ -140,8 +150,7 @@ function Summary({ producer: { records, running }, area }: RecordsProps): ReactN
   const last = sent.at(-1);
   const lost = sent.filter(({ look }) => look === "lost");
   if (last === undefined) {
-    const words =
-      running === null ? (records[0]?.fate ?? phrase("quiet")) : phrase("quiet", running);
+    const words = counts.length === 0 ? (records[0]?.fate ?? phrase("quiet")) : inOneLine(counts);
     return (
       <>
         <Chips {...line} />
@@ -177,6 +186,13 @@ function Summary({ producer: { records, running }, area }: RecordsProps): ReactN
       <Fate fate={summary} why={last.why} x={area.x} y={textY} width={area.width} size={small} />
     </>
   );
+}
+
+/** All counts in the same wording, and at last only the first count. */
+function inOneLine(counts: readonly Phrase[]): Phrase {
+  const { texts } = counts[0]!;
+  const lines = texts.map((_, at) => counts.map((one) => one.texts[at]).join(", "));
+  return phrase("quiet", ...lines, `${texts.at(-1)}…`);
 }
 
 /** Names the setting of each lost record, if the records differ in it. */

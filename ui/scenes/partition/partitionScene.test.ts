@@ -363,3 +363,31 @@ describe.each([
     expect(columns.left + columns.count * columns.pitch).toBeLessThanOrEqual(box.width);
   });
 });
+
+describe("the producer", () => {
+  const producerOf = (counts: Readonly<Record<string, number>>, sent: readonly object[] = []) => {
+    const writers = Object.entries(counts).map(([client, count]) => ({
+      client,
+      acknowledgedCount: count,
+    }));
+    const world = worldOf([["a", "leader"]], { detail: { writers }, world: { sent } });
+    const { clients, counts: lines, heading } = pictureOf(world).producer;
+    return { clients, lines: lines.map(({ texts }) => texts[0]), heading };
+  };
+
+  test("is the running producer while the user has sent nothing", () => {
+    expect(producerOf({})).toMatchObject({ clients: ["c1"], lines: [] });
+    expect(producerOf({ c2: 24 })).toMatchObject({ clients: ["c2"], lines: ["24 acknowledged"] });
+  });
+
+  test("names the owner of each count and record if there are several clients", () => {
+    expect(producerOf({ c2: 24, c3: 1 }, [sentOf("a")])).toEqual({
+      clients: ["c1", "c2", "c3"],
+      lines: ["c2: 24 acknowledged", "c3: 1 acknowledged"],
+      heading: "c1: sent",
+    });
+    expect(producerOf({ c2: 1, c3: 2, c4: 3, c5: 4 }).lines).toEqual([
+      "4 producers: 10 acknowledged",
+    ]);
+  });
+});

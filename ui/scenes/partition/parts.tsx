@@ -60,14 +60,17 @@ interface RecordProps extends Area {
 }
 
 export function RecordCell({ record, note, hue = "record", ...area }: RecordProps): ReactNode {
-  const { large } = useSceneBox();
+  const { small, large } = useSceneBox();
+  // A generated key such as "k25" stays whole in a narrow cell only in small type.
+  const isTight = (record.labels[0] ?? "").length > 2 && area.width < 3 * small;
+  const usualSize = isTight ? small : undefined;
   return (
     <Cell
       {...area}
       look={record.look}
       hue={hue}
       text={record.labels}
-      textSize={hue === "ink" ? Math.min(large, Math.floor(area.width / 5.4)) : undefined}
+      textSize={hue === "ink" ? Math.min(large, Math.floor(area.width / 5.4)) : usualSize}
       note={note}
       mark={recordMark(record)}
     />

@@ -1,18 +1,29 @@
 import { formatList } from "@chronik/core/base";
-import type { SentRecordView, WorldView } from "@chronik/core/view";
+import type { SentRecordView, WorldView, WriterView } from "@chronik/core/view";
+import { countText } from "../../shared/countText.ts";
 import { spanText } from "../../shared/timeText.ts";
 import { nextRecord } from "./nextRecord.ts";
 import { isSameRecord, lacks, phrase, recordPicture } from "./picture.ts";
 import type { Focus, Phrase, RecordPicture, Why } from "./picture.ts";
 
-export interface ProducerPicture {
+/** The client that sends the user's records. */
+export const USER = "c1";
+
+/** The clients that write to a partition or topic. */
+export interface Senders {
+  /** The user's client comes first, and is left out if only running producers have written. */
+  readonly clients: readonly string[];
+  /** The totals of the running producers, whose records are too many to list. */
+  readonly counts: readonly Phrase[];
+}
+
+export interface ProducerPicture extends Senders {
   /** Settings such as "acks=all". If the records differ in `acks`, each names its own instead. */
   readonly settings: readonly Phrase[];
   readonly records: readonly SentPicture[];
-  readonly heading: "Sent" | "Acknowledged";
+  /** For example "Sent". It names the user's client if there are others. */
+  readonly heading: string;
   readonly isNewestFirst: boolean;
-  /** The totals of the running producers, whose records are too many to list; null if there are none. */
-  readonly running: string | null;
   /** The node that the latest record is waiting for, and the record's partition. */
   readonly target: { readonly node: string | null; readonly partition: string } | null;
 }
@@ -48,15 +59,17 @@ export function producerPicture(
   };
   const isSwitchedOn = sent.some(({ sequence }) => sequence === null);
   const idempotence = phrase(isSwitchedOn ? "warn" : "quiet", "enable.idempotence=true");
+  const senders = sendersOf(writersOf(world, partitions), sent.length > 0);
+  const heading = isAllAcknowledged ? "Acknowledged" : "Sent";
   return {
+    ...senders,
     settings: [
       ...(last === undefined || context.namesAcks ? [] : [phrase("quiet", `acks=${last.acks}`)]),
       ...(last?.sequence == null ? [] : [idempotence]),
     ],
     records: [...sent.map((record) => sentPicture(record, context)), ...upcoming],
-    heading: isAllAcknowledged ? "Acknowledged" : "Sent",
+    heading: senders.clients.length > 1 ? `${USER}: ${heading.toLowerCase()}` : heading,
     isNewestFirst: focus.isLab,
-    running: runningText(world, world.partitions[partitions[0] ?? ""]?.topic),
     target:
       last === undefined
         ? null
@@ -182,8 +195,34 @@ function awaited({ partition, to }: SentRecordView, world: WorldView): string | 
   return followers.length > 0 && `${formatList(followers)} must confirm`;
 }
 
-export function runningText({ clients }: WorldView, topic: string | undefined): string | null {
-  const producers = clients.filter((one) => one.kind === "producer" && one.topic === topic);
-  const count = producers.reduce((sum, { acknowledgedCount = 0 }) => sum + acknowledgedCount, 0);
-  return producers.length === 0 ? null : `${count} acknowledged`;
+/** A partition's running producers, or those of several with their totals. */
+export function writersOf(
+  { partitionDetails }: WorldView,
+  partitions: readonly string[],
+): readonly WriterView[] {
+  const totals = new Map<string, number>();
+  for (const name of partitions) {
+    for (const { client, acknowledgedCount } of partitionDetails[name]?.writers ?? [])
+      totals.set(client, (totals.get(client) ?? 0) + acknowledgedCount);
+  }
+  return [...totals].map(([client, acknowledgedCount]) => ({ client, acknowledgedCount }));
+}
+
+/** The most producers that get a line of their own. */
+const WRITERS_MAX = 3;
+
+/** Names each running producer with its count, unless it is the only client. `hasSent` is for the user's client. */
+export function sendersOf(writers: readonly WriterView[], hasSent: boolean): Senders {
+  const running = writers.map(({ client }) => client);
+  const clients = hasSent || running.length === 0 ? [USER, ...running] : running;
+  const total = writers.reduce((sum, one) => sum + one.acknowledgedCount, 0);
+  const lines =
+    writers.length > WRITERS_MAX
+      ? [{ client: `${writers.length} producers`, acknowledgedCount: total }]
+      : writers;
+  const counts = lines.map(({ client, acknowledgedCount }) => {
+    const [name, count] = [clients.length > 1 ? `${client}: ` : "", countText(acknowledgedCount)];
+    return phrase("ink", `${name}${count} acknowledged`, `${name}${count} acked`, name + count);
+  });
+  return { clients, counts };
 }

@@ -1,11 +1,13 @@
 import { isEqual } from "@chronik/core/base";
 import { memo } from "react";
 import type { ReactNode } from "react";
+import { isInternal } from "../../controls/command/partitionCommands.ts";
 import { leaveSelection } from "../../controls/command/perform.ts";
 import { openOverlay } from "../../controls/gesture/overlay.ts";
 import type { Selection } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
 import { partitionSentence } from "../../scenes/board/labels.ts";
+import { usePartitionShape } from "../../scenes/board/usePartitionShape.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { StoryIcon } from "../../shared/glyph/StoryIcon.tsx";
 import { useList } from "../../shared/hooks/useList.ts";
@@ -76,22 +78,24 @@ function NodeSwitches({ selection }: { readonly selection: NodeSelection }): Rea
 }
 
 function PartitionSwitches({ name: selected }: { readonly name: string }): ReactNode {
-  const partitions = useView(({ world }) => world?.partitions) ?? {};
   const names = useList(({ world }) => world?.partitionNames ?? []);
-  const { topic, mode, minInsyncReplicas } = partitions[selected] ?? {};
+  const { topic, mode, minInsyncReplicas } = usePartitionShape(selected) ?? {};
   const submenu = `Settings for ${topic}`;
+  const folded = isInternal(selected) ? [] : names.filter(isInternal);
   return (
     <>
       <section className="selection-tabs" aria-label="Partitions">
-        {names.map((partition) => (
-          <Switch
-            key={partition}
-            to={{ kind: "partition", partition }}
-            isOn={partition === selected}
-            text={partition}
-            label={partitions[partition] && partitionSentence(partitions[partition])}
+        {names.map((name) => (
+          <PartitionSwitch
+            key={name}
+            name={name}
+            isOn={name === selected}
+            isFolded={folded.includes(name)}
           />
         ))}
+        {folded[0] === undefined ? null : (
+          <Switch to={{ kind: "partition", partition: folded[0] }} isOn={false} text="Internal…" />
+        )}
       </section>
       {mode === "isr" ? (
         <button
@@ -111,19 +115,35 @@ function PartitionSwitches({ name: selected }: { readonly name: string }): React
   );
 }
 
+interface PartitionSwitchProps extends Pick<SwitchProps, "isOn" | "isFolded"> {
+  readonly name: string;
+}
+
+function PartitionSwitch({ name, ...props }: PartitionSwitchProps): ReactNode {
+  const partition = usePartitionShape(name);
+  const label = partition && partitionSentence(partition);
+  return (
+    <Switch to={{ kind: "partition", partition: name }} text={name} label={label} {...props} />
+  );
+}
+
 interface SwitchProps {
   readonly to: Selection;
   readonly isOn: boolean;
   readonly text: string;
   readonly label?: string | undefined;
+  /** A folded switch is only in the accessibility tree, where screen readers and scenarios read its label. */
+  readonly isFolded?: boolean;
 }
 
-const Switch = memo(function Switch({ to, isOn, text, label }: SwitchProps): ReactNode {
+const Switch = memo(function Switch({ to, isOn, text, label, isFolded }: SwitchProps): ReactNode {
   const { dispatch } = usePage();
   return (
     <button
       ref={isOn ? reveal : null}
       type="button"
+      className={isFolded ? "hidden-text" : undefined}
+      tabIndex={isFolded ? -1 : undefined}
       aria-pressed={isOn}
       aria-label={label}
       data-ref={to.kind === "partition" ? `partition:${to.partition}` : undefined}

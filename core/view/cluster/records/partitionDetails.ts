@@ -1,10 +1,10 @@
 import type { MetadataCommand } from "../../../metadata/index.ts";
 import type { WorldEvent } from "../../../sim/index.ts";
 import type { PartitionView } from "../../model/partition.ts";
-import type { DecisionView, PartitionDetailView } from "../../model/partitionDetail.ts";
+import type { DecisionView, PartitionDetailView, WriterView } from "../../model/partitionDetail.ts";
 import { nodeName } from "../../narration/richText.ts";
 import type { ProcessSource, WorldSource } from "../../source.ts";
-import { partitionName } from "../eventContext.ts";
+import { clientName, partitionName } from "../eventContext.ts";
 import type { EventContext, PartitionContext } from "../eventContext.ts";
 import { RECORDS_MAX } from "../partitionView.ts";
 import type { RecordReader } from "../recordReader.ts";
@@ -59,6 +59,7 @@ export class PartitionDetails {
         staleLeaders: staleLeaders(partition, world.processes),
         truncated: this.#truncated(past),
         reads: readViews(partition, consumes, world),
+        writers: writersOf(partition, world),
         lags: lagsOf(partition, world),
       };
       return [partition.name, detail];
@@ -129,6 +130,19 @@ function changeLeader(past: Past, leader: number): void {
   if (leader === 0 || leader === past.leader) return;
   past.formerLeader = past.leader;
   past.leader = leader;
+}
+
+function writersOf(
+  { topic, partition }: PartitionView,
+  { clients, history }: WorldSource,
+): readonly WriterView[] {
+  return clients.flatMap((one) => {
+    if (one.kind !== "producer") return [];
+    const acknowledgedCount = history.acknowledgedCount?.(one.client, topic, partition) ?? 0;
+    // A transactional producer's topic is only the one that it wrote to last.
+    const writes = one.topic === topic || acknowledgedCount > 0;
+    return writes ? { client: clientName(one.client), acknowledgedCount } : [];
+  });
 }
 
 function staleLeaders(

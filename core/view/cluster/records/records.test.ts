@@ -54,6 +54,18 @@ test("reports the outcome of each read, also of a partition that is not drawn", 
   ]);
 });
 
+test("counts each running producer's acknowledged records by partition", () => {
+  const { clients, partitionDetails } = played(`startProducer c2 orders recordsPerSecond=20
+    startProducer c3 orders recordsPerSecond=5 acks=0
+    run 2s`)();
+  const writers = Object.values(partitionDetails).map((detail) => detail.writers!);
+  const each = [{ client: "c2" }, { client: "c3", acknowledgedCount: 0 }];
+  expect(writers).toMatchObject([each, each]);
+  const [first, second] = writers.map(([c2]) => c2!.acknowledgedCount);
+  expect(Math.min(first!, second!)).toBeGreaterThan(0);
+  expect(first! + second!).toBe(clients[0]!.acknowledgedCount);
+});
+
 describe("after an unclean election", () => {
   const ELECTED = `startConsumer c2 orders
     kill n2
