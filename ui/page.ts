@@ -210,8 +210,8 @@ export interface PlaybackState {
   readonly stepBy: StepUnit;
   /** Whether playback slows down automatically after notable events. */
   readonly autoSlow: boolean;
-  /** Why playback is slowed down, such as "an election"; otherwise null. */
-  readonly slowedBy: string | null;
+  /** Why playback is slower or faster than the chosen speed; otherwise null. */
+  readonly slowedBy: "result" | "wait" | null;
 }
 
 export type StepUnit = "event" | "ready" | "tick";

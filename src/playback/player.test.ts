@@ -283,43 +283,52 @@ describe("a drag", () => {
   });
 });
 
-describe("a notable event", () => {
-  const event = (id: number, drama: string | null) =>
-    ({ events: [{ id, atUs: 1_004_000, drama }] }) as unknown as Partial<WorldView>;
+describe("pacing", () => {
+  const sentence = { eventId: 2, what: [], why: [] };
+  const lines = [{ id: 1 }, { id: 2, atUs: 1_004_000, key: "leader", weight: 1, sentence }];
+  const RESULT = { timeline: { lines } } as unknown as Partial<WorldView>;
+  const WAIT = { wait: { timer: { expiresAtUs: 60_000_000 } } } as Partial<WorldView>;
   const slowedBy = () => page.store.pending().playback.slowedBy;
+
+  /** Shows a view, and returns the simulated time that the frame after it takes. */
+  function frameUs(view: Partial<WorldView>): number {
+    page.answer({ nowUs: page.player.nowUs(), endUs: page.player.nowUs() }, view);
+    page.tick();
+    const fromUs = page.frames.nowUs();
+    page.tick();
+    return page.frames.nowUs() - fromUs;
+  }
 
   beforeEach(() => {
     page.playback.send({ type: "play" });
     page.tick();
   });
 
-  test("slows playback to quarter speed and reports the cause", () => {
-    page.answer({ nowUs: 1_004_000, endUs: 1_004_000 }, event(1, "election"));
-    const fromUs = page.frames.nowUs();
-    page.tick();
-    expect(slowedBy()).toBe("an election");
-    expect(page.frames.nowUs() - fromUs).toBe((FRAME_MS * 250) / 4);
-    for (let frame = 0; frame < 500; frame++) {
-      page.answer({ nowUs: page.player.nowUs(), endUs: page.player.nowUs() }, event(1, "election"));
-      page.tick();
-    }
+  test("a result slows playback for a while, and the page reports the cause", () => {
+    expect(frameUs(RESULT)).toBe((FRAME_MS * 250) / 2);
+    expect(slowedBy()).toBe("result");
+    for (let frame = 0; frame < 50; frame++) frameUs(RESULT);
+    expect(frameUs(RESULT)).toBe(FRAME_MS * 250);
     expect(slowedBy()).toBeNull();
-    expect(page.frames.nowUs()).toBeGreaterThan(1_404_000);
   });
 
-  test("does not slow playback if slow motion is off or a jump skipped the event", () => {
-    page.answer({ nowUs: 1_004_000, endUs: 1_004_000 }, event(1, null));
-    page.tick();
-    expect(slowedBy()).toBeNull();
+  test("a result that a jump skipped does not slow playback", () => {
     page.player.jump({ kind: "seekEnd" });
-    page.answer({ nowUs: 2_000_000, endUs: 2_000_000 }, event(2, "loss"));
-    page.tick();
+    expect(frameUs(RESULT)).toBe(FRAME_MS * 250);
+  });
+
+  test("with the switch off, the chosen speed is exact", () => {
+    page.store.changePlayback({ autoSlow: false });
+    expect([frameUs(WAIT), frameUs(RESULT)]).toEqual([FRAME_MS * 250, FRAME_MS * 250]);
     expect(slowedBy()).toBeNull();
-    const { playback } = page.store.pending();
-    page.store.change({ playback: { ...playback, autoSlow: false } });
-    page.answer({ nowUs: 2_004_000, endUs: 2_004_000 }, event(3, "loss"));
-    page.tick();
-    expect(slowedBy()).toBeNull();
+  });
+
+  test("an action during a fast wait is taken at the displayed time", () => {
+    expect(frameUs(WAIT)).toBeGreaterThan(100 * FRAME_MS * 250);
+    for (let frame = 0; frame < 10; frame++) page.tick();
+    const last = page.sent.at(-1);
+    page.player.send({ kind: "act", action: { kind: "kill", node: 1 } });
+    expect(last).toEqual({ kind: "advance", toUs: page.player.nowUs() });
   });
 });
 
@@ -336,7 +345,7 @@ describe("the narration", () => {
     page.tick();
     expect(shownEvent()).toBe(2);
     page.answer({ nowUs: 1_008_000, endUs: 1_008_000 }, withSentence(3));
-    for (let frame = 0; frame < 74; frame++) page.tick();
+    for (let frame = 0; frame < 68; frame++) page.tick();
     expect(shownEvent()).toBe(2);
     page.tick();
     expect(shownEvent()).toBe(3);

@@ -6,8 +6,8 @@ import type { playbackMachine } from "../machines/playback.ts";
 import type { Command, Frame, Progress } from "../session/protocol.ts";
 import type { SessionPort } from "../session/port.ts";
 import { Motion } from "./motion.ts";
-import { Slowdown } from "./slowdown.ts";
-import { SentencePacer } from "./sentencePacer.ts";
+import { advanced, atRest, interrupted, paced } from "./pacer.ts";
+import type { Moment, Pace } from "./pacer.ts";
 import type { PageStore } from "../app/store.ts";
 import type { ComparisonState, PlaybackState, ProduceByKey } from "../../ui/page.ts";
 import { prefersReducedMotion } from "../../ui/shared/hooks/useMotion.ts";
@@ -53,10 +53,12 @@ export class Player {
   readonly #store: PageStore;
   readonly #frames: FrameBus;
   readonly #playback: Actor<typeof playbackMachine>;
-  readonly #slowdown = new Slowdown();
-  readonly #pacer = new SentencePacer();
+  /** Null until the first view. */
+  #pace: Pace | null = null;
   #shownUs = 0;
   #worldUs = 0;
+  /** The time to which the worker was last sent. */
+  #requestedUs = 0;
   #stopAtUs = Infinity;
   #wallMs = 0;
   #needsFrame = false;
@@ -122,11 +124,14 @@ export class Player {
 
   /** Sends a command that leaves the playhead where it is. */
   send(command: Command): void {
-    this.#awaited = true;
     this.#port().send(command);
+    if (!ACTING.has(command.kind)) return;
+    this.#awaited = true;
+    // A fast wait is far ahead of the worker, which would skip the action's first results to catch up.
+    if (this.#store.pending().playback.slowedBy === "wait")
+      this.#shownUs = Math.min(this.#shownUs, Math.max(this.#worldUs, this.#requestedUs));
     // A live cluster takes an action itself, and no frame responds to it.
-    if (ACTING.has(command.kind) && !this.#port().idle())
-      this.#store.changePlayback({ isActing: true });
+    if (!this.#port().idle()) this.#store.changePlayback({ isActing: true });
   }
 
   /** Takes a step in Manual mode. A step that is still playing finishes first, so the pace of clicks changes nothing. */
@@ -157,15 +162,14 @@ export class Player {
 
   frameArrived(frame: Frame, world: WorldView, comparison: ComparisonState | null): void {
     this.#worldUs = frame.nowUs;
-    if (this.#jumping || !this.#timeRuns()) this.#slowdown.jump(world.events);
-    else this.#slowdown.watch(world.events, this.#wallMs);
+    if (this.#jumping || this.#pace === null) this.#pace = atRest(world);
+    else if (this.#awaited) this.#pace = interrupted(this.#pace);
     if (this.#jumping || frame.halted) this.#shownUs = this.#worldUs;
     if (this.#playing !== null) this.#playing.result = world;
     if (frame.rounds !== undefined && this.#awaitsMotion) {
       this.#playing = { motion: new Motion(frame.rounds, world), result: world };
       this.#store.changePlayback({ isMoving: true });
     }
-    if (this.#awaited) this.#pacer.interrupt();
     if (this.#port().idle()) {
       this.#jumping = false;
       this.#awaited = false;
@@ -228,7 +232,7 @@ export class Player {
   #show(): void {
     const motion = this.#playing?.motion;
     // A step's sentence appears with its result.
-    if (motion === undefined) this.#updateSentence();
+    if (motion === undefined) this.#updatePace();
     const nowUs = motion?.nowUs ?? this.#shownUs;
     const runs = this.#timeRuns() || motion !== undefined;
     const frame = { runs, changes: this.#store.isChanged() };
@@ -249,15 +253,19 @@ export class Player {
     const { world, playback: shown, lesson } = this.#store.pending();
     const runs = world !== null && this.#timeRuns();
     // Lessons set their own speeds.
-    const mayBeSlow = runs && shown.autoSlow && lesson === null;
-    const slowedBy = mayBeSlow ? this.#slowdown.cause(this.#shownUs, this.#wallMs) : null;
+    const tempo = runs && shown.autoSlow && lesson === null ? (this.#pace?.tempo ?? null) : null;
+    const slowedBy = tempo?.cause ?? null;
     if (slowedBy !== shown.slowedBy) this.#store.changePlayback({ slowedBy });
     if (!runs || this.#jumping) return;
-    const speed = this.#playback.getSnapshot().context.speed * Slowdown.factor(slowedBy);
-    const leadUs = this.#worldUs + Math.max(LEAD_MAX_MS, passedMs) * 1_000 * speed;
+    const moment = this.#moment();
+    const leadUs = advanced(
+      tempo,
+      { ...moment, nowUs: this.#worldUs },
+      Math.max(LEAD_MAX_MS, passedMs),
+    );
     const limitUs = shown.inPast ? Math.min(leadUs, shown.endUs) : leadUs;
     const stopUs = this.#shownUs <= this.#stopAtUs ? this.#stopAtUs : Infinity;
-    const nextUs = Math.min(this.#shownUs + passedMs * 1_000 * speed, limitUs, stopUs);
+    const nextUs = Math.min(advanced(tempo, moment, passedMs), limitUs, stopUs);
     this.#shownUs = Math.max(this.#shownUs, nextUs);
   }
 
@@ -278,16 +286,18 @@ export class Player {
     // This also applies after a pause, when the worker must still catch up with the displayed time.
     if (!this.#jumping && Math.floor(this.#shownUs) > this.#worldUs) {
       this.#advancedAtMs = this.#wallMs;
-      this.#port().send({ kind: "advance", toUs: Math.floor(this.#shownUs) });
+      this.#requestedUs = Math.floor(this.#shownUs);
+      this.#port().send({ kind: "advance", toUs: this.#requestedUs });
     }
   }
 
-  #updateSentence(): void {
+  #updatePace(): void {
     const { world, sentence, sentenceAtUs } = this.#store.pending();
     if (world === null) return;
-    if (!this.#timeRuns()) this.#pacer.interrupt();
-    const next = this.#pacer.next(world.sentence, this.#shownUs, this.#wallMs, world.nowUs);
-    const atUs = next === world.sentence ? undefined : this.#pacer.trueAtUs;
+    const plays = this.#timeRuns() && !this.#jumping;
+    this.#pace = plays && this.#pace ? paced(this.#pace, world, this.#moment()) : atRest(world);
+    const { sentence: next, trueAtUs } = this.#pace.headline;
+    const atUs = next === world.sentence ? undefined : trueAtUs;
     if (next !== sentence || atUs !== sentenceAtUs)
       this.#store.change({ sentence: next, sentenceAtUs: atUs });
   }
@@ -298,6 +308,11 @@ export class Player {
     else if (this.#compared !== null && (patch !== null || branch !== null)) {
       this.#compared = { ...this.#compared, isFresh: false };
     }
+  }
+
+  #moment(): Moment {
+    const { speed } = this.#playback.getSnapshot().context;
+    return { wallMs: this.#wallMs, nowUs: this.#shownUs, speed };
   }
 
   #timeRuns(): boolean {

@@ -36,8 +36,20 @@ export interface SentenceView {
 
 /** The last action and its most important results so far. It shows their order, and claims no cause. */
 export interface TimelineView {
-  /** The action, followed by at most three results, oldest first. */
-  readonly lines: readonly Pick<EventView, "id" | "atUs" | "what" | "tone">[];
+  /** The action, followed by at most four results, oldest first. */
+  readonly lines: readonly TimelineLineView[];
   /** Whether a leader has stayed at work for some time since the action, without any important event. */
   readonly isUneventful: boolean;
+}
+
+/** An action or a result. Only a result has the optional fields. */
+export interface TimelineLineView extends Pick<EventView, "id" | "atUs" | "what" | "tone"> {
+  /** The result as a headline. */
+  readonly sentence?: SentenceView;
+  /** Stays the same while the result grows to include more partitions. */
+  readonly key?: string;
+  /** Whether the result comes from the log, in which further entries are about to be committed. */
+  readonly isGrowing?: boolean;
+  /** The greater, the more the result matters. */
+  readonly weight?: number;
 }

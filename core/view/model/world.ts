@@ -94,7 +94,7 @@ export interface LookedAt {
   readonly partition: string | null;
   /** A partition, or a topic's first six partitions, whose records and details are in the view. */
   readonly drawn?: string | null;
-  /** Includes the records of every partition, as long as there are at most three. */
+  /** Includes the records of every partition of the user's topics, as long as there are at most 12. */
   readonly overview?: boolean | null;
   /** The partition, or `METADATA_LOG`, whose newest writes are in the view. */
   readonly written?: string | null;

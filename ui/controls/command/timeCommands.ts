@@ -65,7 +65,7 @@ function playCommands(state: PageState): readonly Command[] {
       ...base,
       id: "autoSlow",
       name: "Slow down automatically for key events",
-      words: "auto-slow elections losses violations",
+      words: "auto-slow elections losses results speed up waits",
       isOn: autoSlow,
       does: does({ kind: "setAutoSlow", on: !autoSlow }),
     },

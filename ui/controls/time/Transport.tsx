@@ -53,7 +53,7 @@ export function Transport(): ReactNode {
 function clockNote(state: PageState): string {
   const { slowedBy, inPast } = state.playback;
   if (playDisabledReason(state) !== null) return "ended by a violation";
-  if (slowedBy !== null) return `slowed for ${slowedBy}`;
+  if (slowedBy !== null) return slowedBy === "wait" ? "fast for a wait" : "slow for a result";
   return inPast && !isRecording(state) ? "an action forks the run" : "";
 }
 
@@ -158,7 +158,7 @@ function PlaybackOptions(): ReactNode {
           />
           <Toggle
             label="Auto-slow"
-            title="Slow down for elections, data loss and invariant violations"
+            title="Slow down for each result, and speed up while the cluster waits for a timer"
             isOn={autoSlow}
             onChange={(on) => dispatch({ kind: "setAutoSlow", on })}
           />

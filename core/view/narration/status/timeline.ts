@@ -1,10 +1,11 @@
 import type { TimelineView } from "../../model/event.ts";
-import { byImportance, isResponse } from "./results.ts";
-import { isOld } from "./sentence.ts";
+import { byImportance, isResponse, weightOf } from "./results.ts";
+import { isOld, newsSentence } from "./sentence.ts";
 import type { Scene } from "./sentence.ts";
 import type { Step } from "./step.ts";
 
-const RESULTS_MAX = 3;
+/** One of them is usually the headline. */
+const RESULTS_MAX = 4;
 
 /** Null until the user acts, and after a read-only action. */
 export function timelineView(step: Step, { nowUs, summary }: Scene): TimelineView | null {
@@ -17,7 +18,22 @@ export function timelineView(step: Step, { nowUs, summary }: Scene): TimelineVie
   return {
     lines: [
       { id: startId, ...action },
-      ...shown.map(({ view: { id, atUs, what, tone } }) => ({ id, atUs, what, tone })),
+      ...shown.map((result) => {
+        const { id, atUs, what, tone } = result.view;
+        const sentence = { eventId: id, ...newsSentence(result)! };
+        const isGrowing =
+          result.event.kind === "commandApplied" && summary.lastIndex > summary.commit;
+        return {
+          id,
+          atUs,
+          what,
+          tone,
+          sentence,
+          isGrowing,
+          key: result.key,
+          weight: weightOf(result),
+        };
+      }),
     ],
     isUneventful:
       results.length === 0 &&
