@@ -240,6 +240,8 @@ export interface ToastState {
   readonly text: string;
   readonly detail: string;
   readonly undo: boolean;
+  /** Only a screen reader gets the text, because the screen shows it elsewhere. */
+  readonly isSpokenOnly?: boolean;
 }
 
 /** The error for a rejected link, seed or request. */

@@ -1,10 +1,17 @@
 import { formatSeconds } from "@chronik/core/base";
-import type { ProblemState, ToastState } from "../../ui/page.ts";
+import type { PageState, ProblemState, ToastState } from "../../ui/page.ts";
+import { showsTimeline } from "../../ui/screens/lab/showsTimeline.ts";
 import type { Notice } from "../session/protocol.ts";
 
 export type Toast = Omit<ToastState, "id">;
 
 export const toast = (text: string, detail = "", undo = false): Toast => ({ text, detail, undo });
+
+/** Confirms an action, unless the timeline does. */
+export const actionToast = (text: string, state: PageState): Toast => ({
+  ...toast(text, "", true),
+  isSpokenOnly: showsTimeline(state),
+});
 
 /** Turns the outcome of a command into a toast or an error. */
 export function describeNotice(notice: Notice): Toast | ProblemState {

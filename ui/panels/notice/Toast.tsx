@@ -16,8 +16,10 @@ export function Toast() {
   }, [toast, dispatch]);
   // Screen readers ignore a live region that is inserted together with its text.
   return (
-    <div className={toast === null ? "hidden-text" : "toast"} role="status">
-      {toast === null ? null : (
+    <div className={toast === null || toast.isSpokenOnly ? "hidden-text" : "toast"} role="status">
+      {toast === null || toast.isSpokenOnly ? (
+        toast && <p key={toast.id}>{toast.text}</p>
+      ) : (
         <Fragment key={toast.id}>
           <p>
             <b>

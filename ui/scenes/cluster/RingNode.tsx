@@ -1,4 +1,4 @@
-import type { NodeView } from "@chronik/core/view";
+import type { NodeView, TimerView } from "@chronik/core/view";
 import { useRef } from "react";
 import type { ReactNode } from "react";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
@@ -123,17 +123,28 @@ export function labelPlace(
 /** Smaller steps would repaint the node on every frame. */
 const RING_STEPS = 400;
 
+interface TimerRingProps {
+  readonly node: NodeView;
+  readonly radius: number;
+  /** The timer that holds up the cluster, which replaces the node's election timer. */
+  readonly awaited?: TimerView | undefined;
+}
+
 /** The arc is the time left, and a full ring is the longest possible timeout. */
-export function TimerRing({ node, radius }: { node: NodeView; radius: number }): ReactNode {
+export function TimerRing({ node, radius, awaited }: TimerRingProps): ReactNode {
   const arc = useRef<SVGCircleElement>(null);
+  const timed = awaited === undefined ? node : { ...node, timer: awaited, pausedTimer: null };
   useReadout((nowUs) => {
-    const offset = `${1 - Math.round(timerFraction(node, nowUs) * RING_STEPS) / RING_STEPS}`;
+    const offset = `${1 - Math.round(timerFraction(timed, nowUs) * RING_STEPS) / RING_STEPS}`;
     const style = arc.current?.style;
     if (style !== undefined && style.strokeDashoffset !== offset) style.strokeDashoffset = offset;
   });
-  if ((node.timer ?? node.pausedTimer) === null) return null;
+  if ((timed.timer ?? timed.pausedTimer) === null) return null;
   return (
-    <g className="cluster-timer" strokeWidth={Math.max(3, radius / 10)}>
+    <g
+      className={awaited ? "cluster-timer is-awaited" : "cluster-timer"}
+      strokeWidth={Math.max(3, radius / (awaited ? 7 : 10))}
+    >
       <circle r={radius} />
       <circle ref={arc} r={radius} pathLength={1} strokeDasharray="1 1" transform="rotate(-90)" />
     </g>

@@ -32,7 +32,7 @@ export function Lab(): ReactNode {
     <>
       <LabBar />
       <main aria-busy={isOpening} className={`lab-body ${layout}`}>
-        <Cluster hasRing hasTimeline={tab === null} />
+        <Cluster hasRing />
         {tab === null ? null : <Tools tab={tab} />}
         <div className="lab-controls">{isWhy ? <WhyActions /> : <Actions />}</div>
         <Subject />

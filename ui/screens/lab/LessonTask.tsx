@@ -7,12 +7,8 @@ import { primaryAction } from "../lesson/primaryAction.ts";
 import { PrimaryButton } from "../lesson/PrimaryButton.tsx";
 import { withoutMarkup } from "../lesson/spans.ts";
 import { Steps } from "../lesson/Steps.tsx";
-import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
-
-/** The first visit has only questions, which depend on its scenes. */
-export const hasTask = (lesson: PageState["lesson"]): boolean =>
-  lesson !== null && (lesson.title !== "" || lesson.exercise !== null);
+import { hasTask } from "./showsTimeline.ts";
 
 /** A lesson that continues in the Lab: its open question, its exercise, or its current text. */
 export function LessonTask(): ReactNode {
