@@ -3,6 +3,7 @@ import type { Entry } from "../../raft/message.ts";
 import type { ProgressStatus } from "../../raft/index.ts";
 import type { WorldEvent } from "../../sim/index.ts";
 import { entryFacts, entryText, entryWord } from "../narration/commandText.ts";
+import { entryLabel } from "../narration/entryCaption.ts";
 import type { Commands } from "./commands.ts";
 import type { EventContext } from "./eventContext.ts";
 import { nodeName } from "../narration/richText.ts";
@@ -202,7 +203,8 @@ export class LogCells {
     return cached(this.#known[state], entry, ({ index, term, data }) => {
       const command = this.#commands.of(entry);
       const facts = { ...entryFacts(entry, command), text: entryText(entry, command) };
-      return { index, term, state, ...facts, bytes: data.length };
+      const shortLabel = entryLabel(entry, command);
+      return { index, term, state, ...facts, shortLabel, bytes: data.length };
     });
   }
 }

@@ -21,8 +21,8 @@ import type { PartitionView, ReplicaLogView } from "../model/partition.ts";
 export const RECORDS_MAX = 12;
 /** The number of a topic's partitions that fit in a scene. */
 const DRAWN_MAX = 6;
-/** The number of partitions whose records fit in the overview. */
-const OVERVIEW_MAX = 3;
+/** The number of partitions whose records fit in the overview, which folds the internal topics. */
+const OVERVIEW_MAX = 12;
 
 /** Whether a topic is internal, such as `__consumer_offsets`. */
 export const isInternal = (topic: string): boolean => topic.startsWith("__");
@@ -76,9 +76,12 @@ export class PartitionViews {
   ): readonly PartitionView[] {
     const byNode = new Map(processes.map((process) => [process.node, process]));
     const places = this.#cachedPartition.of([metadata], () => this.#inOrder(metadata), null);
-    const showsAll = this.#lookedAt === null || (this.#isOverview && places.length <= OVERVIEW_MAX);
+    // Internal topics are last, so this is the first partition that does not fit.
+    const surplus = places[OVERVIEW_MAX]?.partition.topic;
+    const fitsOverview = this.#isOverview && (surplus === undefined || isInternal(surplus));
     return places.map((place) => {
       const { key, partition, config } = place;
+      const showsAll = this.#lookedAt === null || (fitsOverview && !isInternal(partition.topic));
       const leader = byNode.get(partition.leader);
       const proposedIsr = proposedIsrOf(key, leader);
       const proposedInEntry = proposedIsr === null ? null : isrEntries.indexOf(key, proposedIsr);

@@ -71,6 +71,61 @@ test("the end of a move changes the leader and the ISR, which its command does n
   );
 });
 
+const pasts = (recent: RecentEntriesView): readonly string[] =>
+  recent.effects.map(({ partition, part, before }) => `${partition} ${part} ${before?.join()}`);
+
+const catchUps = (recent: RecentEntriesView): readonly string[] =>
+  (recent.catchUps ?? []).map(
+    ({ node, partition, from, to }) => `${node} ${partition ?? "log"} ${from}-${to}`,
+  );
+
+const record = (key: string): string => `produce orders 0 key=${key} value=1\nrun 1s`;
+
+test("an effect keeps the former leader, and the ISR at the time of the action", () => {
+  expect(pasts(recentAfter(`${cluster("", "")}\nkill n1\nrun 5s`))).toEqual([
+    "orders-0 leader n1",
+    "orders-0 isr n1,n2,n3",
+  ]);
+});
+
+test.each(["isr", "raft"])("a move in %s mode keeps the replicas from before its start", (mode) => {
+  const start = cluster("nodeCount=4", `replicationMode=${mode}`);
+  const recent = recentAfter(`${start}\nadmin reassign orders-0 2,3,4\nrun 4s`);
+  expect(pasts(recent)).toContain("orders-0 replicas n1,n2,n3");
+});
+
+test("a new partition has no past, and a deleted one stays until the next action", () => {
+  const created = `${cluster()}\ncreateTopic users\nrun 1s`;
+  expect(pasts(recentAfter(created))).toEqual(["users-0 replicas "]);
+  const deleted = `${created}\ndeleteTopic users\nrun 1s`;
+  expect(recentAfter(deleted).deleted).toEqual([
+    { index: 14, name: "users-0", leader: "n1", replicas: ["n1", "n2", "n3"] },
+  ]);
+  expect(recentAfter(`${deleted}\n${record("a")}`).deleted).toBeUndefined();
+});
+
+test.each(["isr", "raft"])(
+  "a node in %s mode catches up on what it missed, or on everything after a wipe",
+  (mode) => {
+    const down = `${cluster("", `replicationMode=${mode}`)}\n${record("a")}\nkill n3\nrun 5s\n${record("b")}`;
+    const restarted = recentAfter(`${down}\nrestart n3\nrun 4s`);
+    const missed = recentAfter(`${down}\nrestart n3`).afterIndex;
+    expect(catchUps(restarted)).toEqual([
+      expect.stringMatching(new RegExp(`^n3 log (?!1-)\\d+-${missed}$`)),
+      "n3 orders-0 1-1",
+    ]);
+    expect(catchUps(recentAfter(`${down}\nwipeDisk n3\nrestart n3\nrun 8s`))).toEqual([
+      `n3 log 1-${missed}`,
+      "n3 orders-0 0-1",
+    ]);
+  },
+);
+
+test("a follower that keeps up has nothing to catch up on", () => {
+  const script = `${cluster()}\n${record("a")}\nstartProducer c2 orders\nrun 2s\nkill n1\nrun 5s`;
+  expect(catchUps(recentAfter(script))).toEqual([]);
+});
+
 test("a failover of 100 partitions is three groups", () => {
   const start = cluster("", "partitionCount=100");
   const recent = recentAfter(`${start}\nkill n1\nrun 5s`);

@@ -1,20 +1,30 @@
+import { NO_NODE } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
-import { applyCommand } from "../../metadata/index.ts";
+import { applyCommand, originOf } from "../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { WorldEvent } from "../../sim/index.ts";
 import { cached, Memo } from "../memo.ts";
-import type { EntryEffectView, EntryGroupView, RecentEntriesView } from "../model/log.ts";
+import type {
+  DeletedPartitionView,
+  EntryEffectView,
+  EntryGroupView,
+  EntryLabelView,
+  RecentEntriesView,
+} from "../model/log.ts";
 import {
   commandCaption,
+  entryLabel,
   pluralText,
   raftCaption,
   staleCaption,
 } from "../narration/entryCaption.ts";
 import type { EntryCaption } from "../narration/entryCaption.ts";
+import { nodeName } from "../narration/richText.ts";
 import type { Step } from "../narration/status/step.ts";
 import { NO_METADATA } from "./appliedMetadata.ts";
+import { CatchUps } from "./catchUps.ts";
 import type { Commands } from "./commands.ts";
 import { partitionName } from "./eventContext.ts";
 import type { EventContext } from "./eventContext.ts";
@@ -24,30 +34,39 @@ import type { NodeLog } from "./logView.ts";
 const ENTRIES_MAX = 500;
 const PARTS = ["leader", "isr", "replicas"] as const;
 
-/** The followed log's entries since the last action, and their effects on the partitions. */
+type LabeledCaption = EntryCaption & { readonly label: EntryLabelView };
+
+/** The followed log's entries since the last action, their effects on the partitions, and the nodes that caught up. */
 export class RecentEntries {
   #afterIndex = 0;
   #isSetup = true;
   /** An event has only the command, so the commands are applied again to find what each one changed. */
   #metadata: ClusterMetadata = NO_METADATA.metadata;
   /** By index. These outlast the compaction of the log. */
-  readonly #applied = new Map<number, EntryCaption>();
+  readonly #applied = new Map<number, LabeledCaption>();
   /** The first offset of each applied entry of a partition's group, by index. */
   readonly #offsets = new Map<number, number>();
   readonly #effects = new Map<string, EntryEffectView>();
+  readonly #deleted = new Map<string, DeletedPartitionView>();
+  readonly #catchUps = new CatchUps();
   #revision = 0;
   readonly #view = new Memo<RecentEntriesView>();
 
   /** `context` must not have observed the event yet. */
-  observe({ id, atUs, event }: WorldEvent, step: Step, context: EventContext): void {
+  observe(one: WorldEvent, step: Step, context: EventContext): void {
+    const { id, atUs, event } = one;
+    this.#catchUps.observe(one);
     if (event.kind === "actionTaken" && id === step.startId) {
       this.#afterIndex = context.committedIndex;
       this.#isSetup = step.isSetup;
-      for (const known of [this.#applied, this.#offsets, this.#effects]) known.clear();
+      for (const known of [this.#applied, this.#offsets, this.#effects, this.#deleted])
+        known.clear();
+      this.#catchUps.restart(step.isSetup ? null : context);
     } else if (event.kind === "groupOpened" && (event.group ?? 0) > context.group) {
       // A recreated topic has a new log.
       this.#afterIndex = 0;
       this.#offsets.clear();
+      this.#catchUps.restart(null);
     } else if (event.kind === "recordsAppended" && event.entry !== undefined) {
       if (partitionName(event.topic, event.partition) !== context.followed) return;
       this.#offsets.set(event.entry.index, event.baseOffset);
@@ -55,7 +74,10 @@ export class RecentEntries {
     } else if (event.kind === "commandApplied" && event.index > context.appliedIndex) {
       if (context.followed !== null) return;
       const caption = commandCaption(event.command, this.#metadata);
-      this.#applied.set(event.index, event.noOpReason === null ? caption : staleCaption(caption));
+      this.#applied.set(event.index, {
+        ...(event.noOpReason === null ? caption : staleCaption(caption)),
+        label: entryLabel({ type: "EntryNormal" }, event.command),
+      });
       this.#applied.delete(event.index - ENTRIES_MAX);
       if (event.noOpReason === null) this.#apply(event.command, event.index, atUs);
     } else return;
@@ -66,14 +88,33 @@ export class RecentEntries {
     const before = this.#metadata.partitions;
     const { state, changedPartitions } = applyCommand(this.#metadata, command);
     this.#metadata = state;
+    const isRecent = !this.#isSetup && index > this.#afterIndex;
     if (command.kind === "deleteTopic") {
-      for (const [key, { partition }] of this.#effects)
-        if (!state.partitions.has(partition)) this.#effects.delete(key);
+      for (const [name, old] of before) {
+        if (state.partitions.has(name)) continue;
+        for (const part of PARTS) this.#effects.delete(`${part} ${name}`);
+        this.#catchUps.forgetPartition(name);
+        const [leader = null] = nodesOf(old, "leader");
+        const replicas = old.replicas.map(nodeName);
+        if (isRecent) this.#deleted.set(name, { index, name, leader, replicas });
+      }
     }
-    if (this.#isSetup || index <= this.#afterIndex) return;
+    if (!isRecent) return;
     for (const partition of changedPartitions) {
-      for (const part of changedParts(before.get(partition), state.partitions.get(partition)!))
-        this.#effects.set(`${part} ${partition}`, { index, atUs, partition, part });
+      const old = before.get(partition);
+      this.#deleted.delete(partition);
+      for (const part of changedParts(old, state.partitions.get(partition)!)) {
+        const key = `${part} ${partition}`;
+        const [known, previous] = [this.#effects.get(key)?.before, nodesOf(old, part)];
+        const isNewer = known === undefined || (part === "leader" && previous.length > 0);
+        this.#effects.set(key, {
+          index,
+          atUs,
+          partition,
+          part,
+          before: isNewer ? previous : known,
+        });
+      }
     }
   }
 
@@ -87,40 +128,61 @@ export class RecentEntries {
     const log = leader ?? logs.toSorted(byRecency).at(-1);
     const raft = log?.broker?.raft ?? null;
     const last = Math.max(committedIndex, log?.lastIndex ?? 0);
-    const from = [this.#revision, committedIndex, last, lastTerm(log), raft?.firstIndex];
+    const catchUps = this.#catchUps.view;
+    const from = [this.#revision, catchUps, committedIndex, last, lastTerm(log), raft?.firstIndex];
     return this.#view.of(from, () => {
-      const groups = new Map<string, { caption: EntryCaption; indexes: number[] }>();
+      const groups = new Map<
+        string,
+        { caption: EntryCaption; indexes: number[]; labels: EntryLabelView[] }
+      >();
       for (let index = Math.max(this.#afterIndex, last - ENTRIES_MAX) + 1; index <= last; index++) {
         const caption = this.#applied.get(index) ?? this.#captionOf(entryAt(log, index), commands);
         if (caption === null) continue;
         const key = `${index <= committedIndex} ${caption.word} ${caption.plural}`;
-        cached(groups, key, () => ({ caption, indexes: [] })).indexes.push(index);
+        const group = cached(groups, key, () => ({ caption, indexes: [], labels: [] }));
+        group.indexes.push(index);
+        group.labels.push(caption.label);
       }
       return {
         afterIndex: this.#afterIndex,
         isSetup: this.#isSetup,
-        groups: [...groups.values()].map(({ caption, indexes }): EntryGroupView => {
+        groups: [...groups.values()].map(({ caption, indexes, labels }): EntryGroupView => {
           const { word, weight, plural, text } = caption;
           return {
             indexes,
             word,
+            labels,
             weight,
             text: indexes.length === 1 ? text : [pluralText(indexes.length, plural)],
             isCommitted: indexes[0]! <= committedIndex,
           };
         }),
         effects: [...this.#effects.values()].sort((a, b) => a.index - b.index),
+        ...(this.#deleted.size > 0 && { deleted: [...this.#deleted.values()] }),
+        ...(catchUps.length > 0 && { catchUps }),
       };
     });
   }
 
-  #captionOf(entry: Entry | undefined, commands: Commands): EntryCaption | null {
+  #captionOf(entry: Entry | undefined, commands: Commands): LabeledCaption | null {
     if (entry === undefined) return null;
     const command = entry.type === "EntryNormal" ? commands.of(entry) : null;
-    return command === null || command.kind === "records"
-      ? raftCaption(entry, command, this.#offsets.get(entry.index))
-      : commandCaption(command, this.#metadata);
+    const caption =
+      command === null || command.kind === "records"
+        ? raftCaption(entry, command, this.#offsets.get(entry.index))
+        : commandCaption(command, this.#metadata);
+    return { ...caption, label: entryLabel(entry, command) };
   }
+}
+
+/** The replicas exclude those that a move is still adding. */
+function nodesOf(
+  partition: PartitionMetadata | undefined,
+  part: EntryEffectView["part"],
+): readonly string[] {
+  if (partition === undefined) return [];
+  const nodes = { leader: [partition.leader], isr: partition.isr, replicas: originOf(partition) };
+  return nodes[part].filter((node) => node !== NO_NODE).map(nodeName);
 }
 
 /** A new partition's leader and ISR are part of its assignment. */

@@ -22,13 +22,20 @@ export interface RecentEntriesView {
   readonly groups: readonly EntryGroupView[];
   /** The latest change of each part of each partition, sorted by index. */
   readonly effects: readonly EntryEffectView[];
+  readonly deleted?: readonly DeletedPartitionView[];
+  readonly catchUps?: readonly CatchUpView[];
 }
+
+/** An entry on two short lines, such as "ISR" and "orders-0". The subject may be empty, or of any length. */
+export type EntryLabelView = readonly [word: string, subject: string];
 
 /** Entries that do the same thing, such as removing n1 from an ISR. They need not be adjacent. */
 export interface EntryGroupView {
   readonly indexes: readonly number[];
   /** The command in one word. */
   readonly word: string;
+  /** One for each of `indexes`. */
+  readonly labels?: readonly EntryLabelView[];
   /** A few words, in parts. The second part may be of any length, such as a topic's name. */
   readonly text: readonly [start: string, name?: string, end?: string];
   /** Where room is short, the groups with the highest weight stay. */
@@ -42,6 +49,26 @@ export interface EntryEffectView {
   readonly atUs: number;
   readonly partition: string;
   readonly part: "leader" | "isr" | "replicas";
+  /** The previous leader, or the ISR or the replicas at the time of the action. Empty for a new partition. */
+  readonly before?: readonly string[];
+}
+
+/** A partition as it was when the entry at `index` deleted its topic. */
+export interface DeletedPartitionView {
+  readonly index: number;
+  readonly name: string;
+  readonly leader: string | null;
+  readonly replicas: readonly string[];
+}
+
+/** Entries or records that were committed before the last action, and that a node has received, or is receiving, since. */
+export interface CatchUpView {
+  readonly node: string;
+  /** Null for the entries of the followed log. */
+  readonly partition: string | null;
+  /** The first and the last index or offset. */
+  readonly from: number;
+  readonly to: number;
 }
 
 /** The heading of one index of the followed Raft log, shared by the rows of all nodes. */
@@ -133,6 +160,7 @@ export interface LogCellView {
   readonly command: string;
   /** The command and its subject, such as "create orders". */
   readonly label?: string;
+  readonly shortLabel?: EntryLabelView;
   /** The command in full, such as "the ISR of orders-0 becomes {n1, n3}". */
   readonly text?: string;
   /** The size of the entry's data in bytes. */

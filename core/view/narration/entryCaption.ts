@@ -4,7 +4,7 @@ import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { EntryCommand } from "../cluster/commands.ts";
-import type { EntryGroupView, LogCellView } from "../model/log.ts";
+import type { EntryGroupView, EntryLabelView, LogCellView } from "../model/log.ts";
 import { commandText, entryFacts, entryWord } from "./commandText.ts";
 import { nodeName, plainText, spelled } from "./richText.ts";
 
@@ -26,6 +26,28 @@ const CHANGE_NAMES: Readonly<Record<NonNullable<LogCellView["change"]>, string>>
   voters: "Voter",
   none: "No-op",
 };
+
+/** The words that would be unclear in a cell of their own. */
+const LABEL_WORDS: Readonly<Record<string, string>> = {
+  isr: "ISR",
+  node: "add",
+  broker: "register",
+  topic: "create",
+  more: "expand",
+  start: "trim",
+};
+
+/** Labels an entry's cell. `command` is the decoded entry. */
+export function entryLabel(
+  entry: Parameters<typeof entryFacts>[0],
+  command: EntryCommand | null,
+): EntryLabelView {
+  if (command?.kind === "allocateProducerIds") return ["producer", "IDs"];
+  const { subject = "" } = entryFacts(entry, command);
+  const word = entryWord(entry, command);
+  const number = command !== null && "partition" in command ? `-${command.partition}` : "";
+  return [LABEL_WORDS[word] ?? word, subject + number];
+}
 
 const names = (nodes: readonly number[]): string =>
   nodes

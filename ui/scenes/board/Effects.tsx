@@ -1,40 +1,31 @@
-import type { EntryEffectView, WorldView } from "@chronik/core/view";
+import type { CatchUpView, WorldView } from "@chronik/core/view";
 import { memo, useLayoutEffect, useRef } from "react";
-import type { ReactNode } from "react";
+import type { CSSProperties, ReactNode } from "react";
 import { useView } from "../../pageContext.ts";
 import { useBrush } from "../../shared/brush.ts";
-import type { Size } from "../../shared/hooks/useSize.ts";
-import { effectsOf, linkedEffect, linkPath } from "./effectLink.ts";
-import type { Box } from "./effectLink.ts";
+import { countText } from "../../shared/countText.ts";
+import { linkedIndex, linkPath, nearestCopy } from "./changes.ts";
+import type { Box, Shift } from "./changes.ts";
 import { brushedEntry } from "./marks.tsx";
 
-type Part = EntryEffectView["part"];
-
-const PART_NAMES: Readonly<Record<Part, string>> = {
-  leader: "leader",
-  isr: "ISR",
-  replicas: "replicas",
-};
-
-/** The index of the entry that has changed this part of a partition since the last action. */
-export function EffectTag({
-  partition,
-  part,
-}: Pick<EntryEffectView, "partition" | "part">): ReactNode {
-  const index = useView(
-    ({ world }) =>
-      effectsOf(world).find((one) => one.partition === partition && one.part === part)?.index,
-  );
+/** The index of the entry behind a change. `did` completes "Entry 15". */
+export function EntryTag({
+  index,
+  did,
+}: {
+  readonly index: number;
+  readonly did: string;
+}): ReactNode {
   const { lit, brush } = useBrush(`entry:${index}`);
-  if (index === undefined) return null;
-  const label = `Entry ${index} set the ${PART_NAMES[part]} of ${partition}`;
+  const label = `Entry ${index} ${did}`;
   return (
     <span
-      className={`board-tag is-${part}${lit ? " lit" : ""}`}
+      className={lit ? "board-tag lit" : "board-tag"}
       role="img"
       aria-label={label}
       title={label}
       tabIndex={-1}
+      data-effect={index}
       {...brush}
     >
       {index}
@@ -42,70 +33,142 @@ export function EffectTag({
   );
 }
 
-/** The link's end in a partition's column, as the first of these selectors that matches. */
-const TARGETS: Readonly<Record<Part, readonly string[]>> = {
-  leader: [".board-replica.is-leader > svg", ".board-isr, .board-size"],
-  isr: [".board-tag.is-isr", ".board-size"],
-  replicas: [".board-tag.is-replicas", ".board-choice"],
-};
+interface ArrowsProps {
+  readonly partition: string;
+  readonly shifts: readonly Shift[];
+  readonly nodes: readonly string[];
+}
 
-/** One line from an entry to what it changed. Each render measures it, so it renders only if an end may have moved. */
-export const EffectLink = memo(function EffectLink({ width, height }: Size): ReactNode {
-  const effect = useView((state) => linkedEffect(state.world, brushedEntry(state)));
-  useView(({ world }) => effect && world?.log);
-  useView(({ world }) => effect && world && layoutOf(world));
-  const line = useRef<SVGPathElement>(null);
+/** An arrow from each former leader or replica to the present one. The first of an entry's arrows carries its index. */
+export function Arrows({ partition, shifts, nodes }: ArrowsProps): ReactNode {
+  return shifts.map(({ index, part, from, to }, at) => {
+    const [start, end] = [nodes.indexOf(from), nodes.indexOf(to)];
+    if (start < 0 || end < 0) return null;
+    const way = start === end ? "is-still" : start < end ? "is-down" : "is-up";
+    const rows = { "--top": Math.min(start, end), "--span": Math.abs(end - start) };
+    return (
+      <span
+        key={`${part} ${to}`}
+        className={`board-arrow is-${part} ${way}`}
+        style={rows as CSSProperties}
+      >
+        {shifts.findIndex((one) => one.index === index) === at ? (
+          <EntryTag index={index} did={`set the ${part} of ${partition}`} />
+        ) : null}
+      </span>
+    );
+  });
+}
+
+interface CaughtUpProps {
+  readonly catchUp: CatchUpView;
+  /** The frame's edges, in cells. */
+  readonly start: number;
+  readonly end: number;
+}
+
+/** A frame around the entries or records that a node has caught up on, with their number. */
+export function CaughtUp({
+  catchUp: { node, partition, from, to },
+  start,
+  end,
+}: CaughtUpProps): ReactNode {
+  const what =
+    partition === null ? `entries ${from} to ${to}` : `offsets ${from} to ${to} of ${partition}`;
+  return start >= end ? null : (
+    <span
+      className="board-caught"
+      role="img"
+      aria-label={`${node} caught up on ${what}`}
+      style={{ "--from": start, "--to": end } as CSSProperties}
+    >
+      <span className="board-tag">+{countText(to - from + 1)}</span>
+    </span>
+  );
+}
+
+/** A frame around the row of a node that was added or removed since the last action. */
+export function NodeBand({ node, at }: { readonly node: string; readonly at: number }): ReactNode {
+  const change = useView(({ world }) => world?.nodes[node]?.change);
+  return change === "added" || change === "removed" ? (
+    <span
+      className={`board-band was-${change}`}
+      style={{ gridRow: `${at + 3} / span 1` }}
+      role="img"
+      aria-label={`${node} was ${change}`}
+    />
+  ) : null;
+}
+
+/**
+ * One line from an entry to what it changed. Each render measures it, so it renders only if an end may have moved.
+ * `sizes` changes with the board's.
+ */
+export const EffectLink = memo(function EffectLink({
+  sizes,
+}: {
+  readonly sizes: string;
+}): ReactNode {
+  const index = useView((state) => linkedIndex(state.world?.log.recent, brushedEntry(state)));
+  useView(({ world }) => index > 0 && world?.log);
+  useView(({ world }) => index > 0 && world && layoutOf(world));
+  const drawing = useRef<SVGSVGElement>(null);
   useLayoutEffect(() => {
-    const path = line.current;
-    const grid = path?.closest<HTMLElement>(".board-grid");
-    if (!path || !grid || effect === undefined) return;
-    const draw = (): void => path.setAttribute("d", measuredPath(grid, effect));
+    const [frame, line] = drawing.current?.children ?? [];
+    const grid = line?.closest<HTMLElement>(".board-grid");
+    if (!frame || !line || !grid) return;
+    const draw = (): void => {
+      const paths = measuredPaths(grid, index);
+      frame.setAttribute("d", paths?.frame ?? "");
+      line.setAttribute("d", paths?.line ?? "");
+    };
     draw();
     grid.addEventListener("scroll", draw, true);
     return () => grid.removeEventListener("scroll", draw, true);
   });
-  return effect === undefined ? null : (
-    <svg className="board-link" width={width} height={height} aria-hidden="true">
-      <path key={effect.index} ref={line} />
+  return index === 0 ? null : (
+    <svg key={index} data-sizes={sizes} ref={drawing} className="board-link" aria-hidden="true">
+      <path />
+      <path />
     </svg>
   );
 });
 
 /** Changes with whatever else moves the board's cells. */
-const layoutOf = ({ logs, partitionNames, clients, groups }: WorldView): string =>
+const layoutOf = ({ logs, partitionNames }: WorldView): string =>
   [
-    Object.values(logs).map(({ lastIndex }) => lastIndex),
+    Object.values(logs).map(({ lastIndex, appliedKnown }) => appliedKnown && lastIndex),
     partitionNames.length,
-    clients.length,
-    groups.length,
   ].join();
 
-/** Empty if an end is not on the screen. */
-function measuredPath(grid: HTMLElement, { index, partition, part }: EntryEffectView): string {
-  const column = grid.querySelector(
-    `[data-ref="${CSS.escape(`partition:${partition}`)}"].board-column`,
-  );
-  const target = TARGETS[part]
-    .map((selector) => column?.querySelector(selector))
-    .find((one) => one?.getClientRects().length);
-  if (!target) return "";
+/** Null if an end is not on the screen. */
+function measuredPaths(grid: HTMLElement, index: number): Record<"frame" | "line", string> | null {
+  const effects = grid.querySelectorAll(`[data-effect="${index}"]`);
+  const effect = [...effects].find((one) => one.matches(".board-tag")) ?? effects[0];
+  if (effect === undefined) return null;
   const origin = grid.getBoundingClientRect();
   // The stage scales the board.
   const scale = origin.width / grid.offsetWidth;
   const boxOf = (element: Element): Box => {
     const { left, right, top, bottom } = element.getBoundingClientRect();
     return {
-      x: ((left + right) / 2 - origin.left) / scale,
+      left: (left - origin.left) / scale,
+      right: (right - origin.left) / scale,
       top: (top - origin.top) / scale,
       bottom: (bottom - origin.top) / scale,
     };
   };
-  const visible = target.closest(".board-columns")!.getBoundingClientRect();
-  const { left, right } = target.getBoundingClientRect();
-  if (right < visible.left || left > visible.right) return "";
+  const [target, visible] = [boxOf(effect), boxOf(effect.closest(".board-columns")!)];
+  if (target.right < visible.left || target.left > visible.right) return null;
   const copies = [...grid.querySelectorAll<HTMLElement>(".board-row:not(.is-down) [data-to]")]
     .filter(({ dataset }) => Number(dataset["from"]) <= index && index <= Number(dataset["to"]))
-    .filter((tile) => !tile.matches(".is-stranded"))
-    .map((tile) => ({ tile: boxOf(tile), row: boxOf(tile.closest(".board-row")!) }));
-  return linkPath(copies, boxOf(target));
+    .filter((cell) => !cell.matches(".is-stranded"))
+    .map((cell) => ({ cell: boxOf(cell), row: boxOf(cell.closest(".board-row")!) }));
+  const copy = nearestCopy(copies, target);
+  if (copy === undefined) return null;
+  const { left, right, top, bottom } = copy.cell;
+  return {
+    frame: `M${left - 1.5} ${top - 2}H${right + 1.5}V${bottom + 2}H${left - 1.5}z`,
+    line: linkPath(copy, (copy.row.right + visible.left) / 2, target),
+  };
 }

@@ -1,19 +1,27 @@
 import { isEqual } from "@chronik/core/base";
-import type { LogHeadView, LogRowView, WorldView } from "@chronik/core/view";
+import type { CatchUpView, LogHeadView, LogRowView, WorldView } from "@chronik/core/view";
 import { Fragment, memo, useMemo } from "react";
 import type { CSSProperties, ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useView } from "../../pageContext.ts";
 import { countText } from "../../shared/countText.ts";
 import { Drawing } from "../../shared/glyph/Icon.tsx";
-import { useSize } from "../../shared/hooks/useSize.ts";
 import type { CellLook } from "../marks/Cell.tsx";
 import { conditionOf } from "../marks/condition.ts";
 import { RaftNode } from "../marks/RaftNode.tsx";
+import { linkedIndex } from "./changes.ts";
+import { CaughtUp } from "./Effects.tsx";
 import { entrySentence, logSentence, snapshotText } from "./labels.ts";
-import { columnWord, edgeOf, foldedColumns, lastColumns, termAt, wordsOf } from "./logColumns.ts";
-import type { LogColumn } from "./logColumns.ts";
-import { brushedEntry, Choice, EntryName, RECENT_US, Tile, useSelect } from "./marks.tsx";
+import {
+  columnLabel,
+  edgeOf,
+  foldedColumns,
+  lastColumns,
+  recentLabels,
+  termAt,
+} from "./logColumns.ts";
+import type { ColumnLabel, LogColumn } from "./logColumns.ts";
+import { brushedEntry, Choice, classes, EntryName, Tile, useSelect } from "./marks.tsx";
 import { MemberTags } from "./Moves.tsx";
 import { keyOf } from "../../shared/keys.ts";
 
@@ -25,36 +33,50 @@ export const Nodes = memo(function Nodes({
 }: {
   readonly nodes: readonly string[];
 }): ReactNode {
-  const followed = useView((state) => state.followed);
   return (
     <div className="board-part board-nodes">
       <div className="board-head" />
       {nodes.map((node, at) => (
-        <div key={node} className="board-row">
-          <Choice
-            of={`node:${node}`}
-            selects={{ kind: "log", node }}
-            className="board-node"
-            aria-label={`Log of ${node}`}
-            tabIndex={at === 0 ? 0 : -1}
-          >
-            <NodeMark node={node} />
-          </Choice>
-          <Choice
-            of={`disk:${node}`}
-            selects={{ kind: "disk", node }}
-            className="board-disk"
-            aria-label={`Disk of ${node}`}
-            title={`Disk of ${node}`}
-          >
-            <Drawing shape={CYLINDER} />
-          </Choice>
-          {followed === null ? null : <MemberTags partition={followed} node={node} />}
-        </div>
+        <NodeHead key={node} node={node} isFirst={at === 0} />
       ))}
     </div>
   );
 });
+
+function NodeHead({
+  node,
+  isFirst,
+}: {
+  readonly node: string;
+  readonly isFirst: boolean;
+}): ReactNode {
+  const followed = useView((state) => state.followed);
+  const change = useView(({ world }) => world?.nodes[node]?.change);
+  const isRemoved = useView(({ world }) => world?.nodes[node]?.isRemoved);
+  return (
+    <div className={classes("board-row", change && `was-${change}`)}>
+      <Choice
+        of={`node:${node}`}
+        selects={{ kind: "log", node }}
+        className="board-node"
+        aria-label={`Log of ${node}`}
+        tabIndex={isFirst ? 0 : -1}
+      >
+        {isRemoved ? <del className="board-removed">{node}</del> : <NodeMark node={node} />}
+      </Choice>
+      <Choice
+        of={`disk:${node}`}
+        selects={{ kind: "disk", node }}
+        className="board-disk"
+        aria-label={`Disk of ${node}`}
+        title={`Disk of ${node}`}
+      >
+        <Drawing shape={CYLINDER} />
+      </Choice>
+      {followed === null ? null : <MemberTags partition={followed} node={node} />}
+    </div>
+  );
+}
 
 export function NodeMark({ node }: { readonly node: string }): ReactNode {
   const role = useView(({ world }) => world?.nodes[node]?.role ?? "follower");
@@ -71,23 +93,25 @@ export function NodeMark({ node }: { readonly node: string }): ReactNode {
 
 interface LogsProps {
   readonly nodes: readonly string[];
-  /** The number of columns; null for a partition's group, which shows as many entries as fit, with their contents. */
-  readonly count: number | null;
-  /** Whether there is room for the commit flag and the terms' names. */
-  readonly isFull: boolean;
+  readonly width: number;
+  /** Whether each log has its Ready under it. */
+  readonly hasReady: boolean;
 }
 
-const ENTRY_WIDTH_MIN = 16;
-const COLUMNS_MIN = 5;
+/** The least width of a cell with an entry's word and subject, with only its word, and with only a record's key. */
+const [SUBJECT_WIDTH, WORD_WIDTH, KEY_WIDTH] = [56, 38, 18];
+const COLUMNS_MIN = 3;
+const GROUP_COLUMNS_MIN = 5;
+/** How long a truncation is pointed out, in simulated time. */
+const RECENT_US = 2_000_000;
 const NO_HEAD: LogHeadView = { firstIndex: 1, columns: [] };
+const NO_LABEL: ColumnLabel = ["", ""];
 
 /** The Raft log of every broker, in shared columns. */
-export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: LogsProps): ReactNode {
-  const [box, { width }] = useSize<HTMLElement>({ width: 0, height: 0 });
+export const Logs = memo(function Logs({ nodes, width, hasReady }: LogsProps): ReactNode {
   const head = useView(({ world }) => world?.log ?? NO_HEAD);
-  const count =
-    fixedCount ??
-    Math.max(COLUMNS_MIN, Math.min(head.columns.length, Math.floor(width / ENTRY_WIDTH_MIN)));
+  const isGroup = useView(({ world }) => world?.raft.followed !== undefined);
+  const linked = useView((state) => linkedIndex(state.world?.log.recent, brushedEntry(state)));
   const logs = useView(({ world }) => world?.logs);
   const leader = useView(({ world }) => world?.summary.leader ?? null);
   const commit = useView(({ world }) => world?.summary.commit ?? 0);
@@ -96,26 +120,32 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
   const last = Math.max(0, ...rows.map((row) => row.tornIndex ?? row.lastIndex));
   const longest = rows.toSorted((a, b) => b.lastIndex - a.lastIndex)[0];
   const guide = logs?.[leader ?? ""] ?? longest;
-  const columns =
-    fixedCount === null ? lastColumns(last, count) : foldedColumns(last, count, head, rows);
-  const words = useMemo(() => wordsOf(head), [head]);
-  const wordOf = (row: LogRowView, { from, to }: LogColumn): string => {
+  const fitting = (cellWidth: number): number =>
+    Math.max(COLUMNS_MIN, Math.floor(width / cellWidth));
+  const groupCount = Math.max(GROUP_COLUMNS_MIN, Math.min(head.columns.length, fitting(KEY_WIDTH)));
+  const columns = isGroup
+    ? lastColumns(last, groupCount)
+    : foldedColumns(last, fitting(WORD_WIDTH), head, rows);
+  const count = isGroup ? groupCount : Math.max(columns.length, fitting(SUBJECT_WIDTH));
+  const recent = useMemo(() => recentLabels(head), [head]);
+  const labelOf = (row: LogRowView, { from, to }: LogColumn): ColumnLabel => {
     const column = { from, to: Math.min(to, row.lastIndex) };
     // The first screen has words enough, so it names only the leader's newer entries.
     const isBare = head.recent?.isSetup && (row !== guide || (column.from === 1 && column.to > 1));
-    return isBare || column.to < from ? "" : columnWord(row, column, head, words);
+    return isGroup || isBare || column.to < from
+      ? NO_LABEL
+      : columnLabel(row, column, head, recent);
   };
   const newest = guide?.lastIndex ?? 0;
   return (
     <section
-      ref={box}
       className="board-part board-logs offers-why"
       aria-label="Log"
       style={{ "--columns": count } as CSSProperties}
     >
       <div className="board-head">
         <div className="board-name">
-          <h3>Log</h3>
+          <h3>{hasReady ? "Log and Ready" : "Log"}</h3>
           {newest === 0 ? null : (
             <WhyButton
               subject={`entry:${newest}:${termAt(guide, newest)}`}
@@ -123,15 +153,22 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
             />
           )}
         </div>
-        {isFull && last > 0 ? (
-          <span className="board-flag" style={edge(columns, commit)}>
+        {last > 0 ? (
+          <span
+            className={classes("board-flag", edgeOf(columns, commit) * 2 < count && "is-early")}
+            style={edge(columns, commit)}
+          >
             <span>Commit</span> <b>{countText(commit)}</b>
           </span>
         ) : null}
         <div className="board-indexes" aria-hidden="true">
-          {isFull ? <small>index</small> : null}
+          {last > 0 ? <small>index</small> : null}
           {columns.map((column) => (
-            <Range key={column.to} {...column} />
+            <Range
+              key={column.to}
+              {...column}
+              isLinked={column.from <= linked && linked <= column.to}
+            />
           ))}
         </div>
       </div>
@@ -140,19 +177,14 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
           key={row.node}
           row={row}
           columns={columns}
-          words={columns.map((column) => wordOf(row, column))}
-          namesTerms={isFull && row === guide}
+          labels={columns.map((column) => labelOf(row, column))}
+          catchUp={head.recent?.catchUps?.find(
+            (one) => one.node === row.node && one.partition === null,
+          )}
           emptyText={isAlone ? "No Raft log" : "empty"}
         />
       ))}
-      <p className="board-commit">
-        {isFull || last === 0 ? null : (
-          <span>
-            Commit <b>{countText(commit)}</b>
-          </span>
-        )}
-        <Quorum />
-      </p>
+      <Quorum />
     </section>
   );
 });
@@ -174,43 +206,39 @@ function Quorum(): ReactNode {
     ? `Entry ${index} needs an old and a new majority`
     : `Entry ${index} is ${hasLied ? "reportedly " : ""}on ${disks} ${disks === 1 ? "disk" : "disks"} and needs ${needed}`;
   return (
-    <span className="board-quorum" data-ref={`entry:${index}`}>
+    <p className="board-quorum" data-ref={`entry:${index}`}>
       {withheld === undefined ? text : `Entry ${withheld} is from an earlier term. ${text}.`}
-    </span>
+    </p>
   );
 }
 
 const edge = (columns: readonly LogColumn[], index: number): CSSProperties =>
   ({ "--edge": edgeOf(columns, index) }) as CSSProperties;
 
-/** A column's indexes. A narrow column shows only the last one, after a “≤”. */
-function Range({ from, to }: LogColumn): ReactNode {
-  if (from === to) return <span>{countText(to)}</span>;
-  if (to >= 100) return <span>≤{countText(to)}</span>;
-  return (
-    <span>
-      <span className="board-spare">{from}–</span>
-      <span className="board-range-end">{to}</span>
-    </span>
-  );
+/** A column's indexes. A range that is too long for it shows only its end. */
+function Range({ from, to, isLinked }: LogColumn & { readonly isLinked: boolean }): ReactNode {
+  const text = from === to ? countText(to) : to < 100 ? `${from}–${to}` : `…${countText(to)}`;
+  return <span className={isLinked ? "is-linked" : undefined}>{text}</span>;
 }
 
 interface RowProps {
   readonly row: LogRowView;
   readonly columns: readonly LogColumn[];
-  /** The word for the node's part of each column. */
-  readonly words: readonly string[];
-  readonly namesTerms: boolean;
+  /** The label of the node's part of each column. */
+  readonly labels: readonly ColumnLabel[];
+  readonly catchUp: CatchUpView | undefined;
   readonly emptyText: string;
 }
 
-const Row = memo(function Row({ row, columns, words, namesTerms, emptyText }: RowProps): ReactNode {
+const Row = memo(function Row({ row, columns, labels, catchUp, emptyText }: RowProps): ReactNode {
   const { node, lastIndex } = row;
   const select = useSelect();
   const truncation = useView(({ world }) => recentTruncation(row, world));
   const hasSnapshot = useView(
     ({ world }) => !world?.raft.followed && world?.writtenLogs[node]?.snapshot != null,
   );
+  const isRemoved = useView(({ world }) => world?.nodes[node]?.isRemoved);
+  const caught = catchUp && { ...catchUp, to: Math.min(catchUp.to, lastIndex) };
   const first = columns[0]?.from ?? 1;
   const isOutside = lastIndex < first && row.tornIndex !== first;
   // The node's mark already shows that it is down.
@@ -218,7 +246,7 @@ const Row = memo(function Row({ row, columns, words, namesTerms, emptyText }: Ro
   const note = truncation === null ? (isNoted ? row.note : null) : `truncated from ${truncation}`;
   return (
     <div
-      className={row.appliedKnown ? "board-row" : "board-row is-down"}
+      className={classes("board-row", !row.appliedKnown && "is-down", isRemoved && "is-removed")}
       role="group"
       aria-label={logSentence(row)}
       onClick={() => select({ kind: "log", node })}
@@ -234,9 +262,16 @@ const Row = memo(function Row({ row, columns, words, namesTerms, emptyText }: Ro
           {columns.map((column, at) => (
             <Fragment key={column.to}>
               <HiddenEntries row={row} from={column.from} to={Math.min(column.to, lastIndex) - 1} />
-              <Entries row={row} column={column} word={words[at]!} />
+              <Entries row={row} column={column} label={labels[at]!} />
             </Fragment>
           ))}
+          {caught && (
+            <CaughtUp
+              catchUp={caught}
+              start={edgeOf(columns, caught.from - 1)}
+              end={edgeOf(columns, caught.to)}
+            />
+          )}
           {hasSnapshot ? <Snapshot node={node} columns={columns} /> : null}
         </div>
       )}
@@ -251,7 +286,6 @@ const Row = memo(function Row({ row, columns, words, namesTerms, emptyText }: Ro
           {note}
         </span>
       )}
-      {namesTerms && note === null ? <Terms row={row} columns={columns} /> : null}
     </div>
   );
 }, isEqual);
@@ -280,8 +314,11 @@ function recentTruncation({ history }: LogRowView, world: WorldView | null): num
 function Entries({
   row,
   column,
-  word,
-}: Pick<RowProps, "row"> & { readonly column: LogColumn; readonly word: string }): ReactNode {
+  label: [word, subject, isMixed],
+}: Pick<RowProps, "row"> & {
+  readonly column: LogColumn;
+  readonly label: ColumnLabel;
+}): ReactNode {
   const { from } = column;
   const to = Math.min(column.to, row.lastIndex);
   const brush = { "data-ref": `entry:${Math.max(from, to)}` };
@@ -307,7 +344,7 @@ function Entries({
     <Tile
       look={look}
       hue={term === 0 ? "ink" : term}
-      className={`${lit ? "lit" : ""} ${row.stranded.includes(to) ? "is-stranded" : ""}`}
+      className={classes(lit && "lit", row.stranded.includes(to) && "is-stranded")}
       style={share < 1 ? { width: `calc(${share * 100}% - var(--gap))` } : undefined}
       title={
         (from === to ? label : null) ??
@@ -322,7 +359,12 @@ function Entries({
     >
       {isCompacted ? "S" : term === 0 ? "…" : `${isOneTerm(row, from, to) ? "" : "≤"}${term}`}
       {!isNamed ? (
-        <small className="entry-name cut-short">{word.replace("isr", "ISR")}</small>
+        <>
+          <small className={classes("entry-name cut-short", isMixed && "is-mixed")}>{word}</small>
+          <small className="entry-subject cut-short" translate="no">
+            <bdi>{subject}</bdi>
+          </small>
+        </>
       ) : cell === undefined ? null : (
         <EntryName cell={cell} />
       )}
@@ -352,25 +394,5 @@ function Snapshot({
       title={label}
       style={edge(columns, log.snapshot.index)}
     />
-  );
-}
-
-/** Names the terms under one log, which explains the numbers in all of them. */
-function Terms({ row, columns }: Pick<RowProps, "row" | "columns">): ReactNode {
-  const terms = columns.map(({ from, to }) => (isOneTerm(row, from, to) ? termAt(row, to) : 0));
-  return (
-    <div className="board-note board-terms" aria-hidden="true">
-      {[...new Set(terms)]
-        .filter((term) => term > 0)
-        .map((term) => (
-          <span
-            key={term}
-            style={{ gridColumn: `${terms.indexOf(term) + 1} / ${terms.lastIndexOf(term) + 2}` }}
-          >
-            <span className="board-spare">term&nbsp;</span>
-            {term}
-          </span>
-        ))}
-    </div>
   );
 }

@@ -1,119 +1,206 @@
-import type { PartitionView, RecordView, ReplicaLogView, SentRecordView } from "@chronik/core/view";
+import { isEqual } from "@chronik/core/base";
+import type {
+  CatchUpView,
+  EntryEffectView,
+  PartitionView,
+  SentRecordView,
+} from "@chronik/core/view";
 import { memo } from "react";
-import type { ReactNode } from "react";
+import type { CSSProperties, ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useView } from "../../pageContext.ts";
+import { useBrush } from "../../shared/brush.ts";
 import { countText } from "../../shared/countText.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { useList } from "../../shared/hooks/useList.ts";
-import type { CellLook } from "../marks/Cell.tsx";
-import { Pennant } from "../marks/Pennant.tsx";
-import { memberRole } from "../partition/memberRole.ts";
-import { EffectTag } from "./Effects.tsx";
-import { nodeSet, partitionSentence, replicaSentence } from "./labels.ts";
-import { Choice, recordText, Tile, useSelect } from "./marks.tsx";
-
-type Note = readonly [tone: "plain" | "warn" | "bad", text: string];
+import { numberOf, topicOf } from "../../shared/partitionName.ts";
+import { changesOf } from "./changes.ts";
+import type { Changes } from "./changes.ts";
+import { Arrows, EntryTag } from "./Effects.tsx";
+import { nodeSet, partitionSentence } from "./labels.ts";
+import { shownOffsets } from "./layout.ts";
+import type { ColumnLayout } from "./layout.ts";
+import { Choice, classes, recordText, Tile, useSelect } from "./marks.tsx";
+import { Slot } from "./Replicas.tsx";
+import type { Note } from "./Replicas.tsx";
+import { usePartitionShape } from "./usePartitionShape.ts";
 
 interface ColumnProps {
   readonly name: string;
   readonly nodes: readonly string[];
+  readonly layout: ColumnLayout;
   readonly isFirst: boolean;
-  /** Whether there is room for the high watermark's flag and the ISR's members. */
-  readonly isFull: boolean;
+  readonly hasRecords: boolean;
+  /** Those of this partition. */
+  readonly effects: readonly EntryEffectView[];
+  readonly catchUps: readonly CatchUpView[];
 }
 
-/** A partition's replicas, each with the two records below the high watermark and the one above it. */
+/** A partition's replicas with their newest records, and what has changed since the last action. */
 export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps): ReactNode {
-  const { name, nodes, isFirst, isFull } = props;
+  const { name, nodes, layout, isFirst, hasRecords, effects, catchUps } = props;
   const select = useSelect();
-  const partition = useView(({ world }) => world?.partitions[name]);
+  const partition = usePartitionShape(name, hasRecords);
+  const { lit, brush } = useBrush(`partition:${name}`);
+  if (partition === undefined) return null;
+  const { highWatermark } = partition;
+  const selection = { kind: "partition", partition: name } as const;
+  const label = partitionSentence(partition);
+  const changes = changesOf(partition, effects);
+  const offsets = hasRecords ? shownOffsets(partition, layout.slots) : null;
+  const below = offsets?.filter((offset) => offset < highWatermark).length ?? 0;
+  const hasNotes = !layout.omits.includes("notes");
+  const crossed = nodes.flatMap((node, at) =>
+    node === changes.formerLeader || node === partition.leader ? at : [],
+  );
+  const frame = columnFrame(
+    layout,
+    hasRecords && "has-records",
+    partition.mode === "raft" && "is-group",
+    changes.createdBy !== null && "is-new",
+    lit && "lit",
+  );
+  return (
+    <div
+      className={frame.className}
+      style={{ ...frame.style, "--below": below } as CSSProperties}
+      role="group"
+      aria-label={hasRecords ? `${name}, high watermark ${highWatermark}` : name}
+      {...brush}
+    >
+      <div
+        className="board-area"
+        onClick={({ target }) =>
+          (target as Element).closest("button") === null && select(selection)
+        }
+      >
+        <div className="board-head">
+          <Choice
+            of={`partition:${name}`}
+            selects={selection}
+            className="board-name"
+            title={label}
+            aria-label={label}
+            tabIndex={isFirst ? 0 : -1}
+          >
+            <ColumnName name={name} />
+          </Choice>
+          <span className={classes("board-flag", below === 0 && "is-early")}>
+            {isFirst && hasNotes ? <span>Watermark</span> : null} <Watermark name={name} />
+          </span>
+          {changes.createdBy === null ? null : (
+            <EntryTag index={changes.createdBy} did={`set the replicas of ${name}`} />
+          )}
+        </div>
+        {nodes.map((node, at) => (
+          <Slot
+            key={node}
+            {...{ partition, node, changes, offsets, layout }}
+            isCrossed={crossed.length === 2 && at >= crossed[0]! && at < crossed[1]!}
+            catchUp={catchUps.find((one) => one.node === node)}
+          />
+        ))}
+        <Foot
+          {...{ partition, nodes, changes, hasNotes }}
+          isrIndex={effects.find(({ part }) => part === "isr")?.index}
+        />
+        {offsets && <Acknowledged name={name} offsets={offsets} letters={layout.letters} />}
+        <Arrows partition={name} shifts={changes.shifts} nodes={nodes} />
+      </div>
+      {lit && !hasNotes ? <WhyButton subject={`partition:${name}`} fact={label} /> : null}
+    </div>
+  );
+}, isEqual);
+
+/** The attributes that give a column its sizes. */
+export function columnFrame(
+  { width, pad, mark, record, omits }: ColumnLayout,
+  ...states: readonly (string | false)[]
+): { readonly className: string; readonly style: CSSProperties } {
+  const sizes = { "--pad": `${pad}px`, "--mark": `${mark}px`, "--record": `${record}px` };
+  return {
+    className: classes("board-column", ...omits.map((detail) => `no-${detail}`), ...states),
+    style: { width, ...sizes },
+  };
+}
+
+/** A narrow column keeps only the number, under its topic's heading. */
+export function ColumnName({ name }: { readonly name: string }): ReactNode {
+  return (
+    <>
+      <span className="cut-short" translate="no">
+        {topicOf(name)}
+      </span>
+      <span>-</span>
+      {numberOf(name)}
+    </>
+  );
+}
+
+/** Separate from its column, which without records ignores them. */
+function Watermark({ name }: { readonly name: string }): ReactNode {
+  const text = useView(({ world }) => {
+    const offset = world?.partitions[name]?.highWatermark ?? 0;
+    return offset < 1000 ? String(offset) : `${Math.floor(offset / 1000)}k`;
+  });
+  return (
+    <b title="High watermark" style={{ "--digits": text.length } as CSSProperties}>
+      {text}
+    </b>
+  );
+}
+
+interface FootProps extends Pick<ColumnProps, "nodes"> {
+  readonly partition: PartitionView;
+  readonly changes: Changes;
+  readonly hasNotes: boolean;
+  /** The entry that has changed the ISR. */
+  readonly isrIndex: number | undefined;
+}
+
+/** The ISR's members or, without room for them, their number. */
+function Foot({ partition, nodes, changes, hasNotes, isrIndex }: FootProps): ReactNode {
+  const { name, mode, isr, replicas, offline } = partition;
   const lostCount = useView(
     ({ world }) => world?.losses.filter((one) => one.partition === name).length ?? 0,
   );
-  if (partition === undefined) return null;
-  const { highWatermark, replicaLogs, isr } = partition;
-  const selection = { kind: "partition", partition: name } as const;
-  const offsets = shownOffsets(partition);
-  const end = Math.max(highWatermark, ...replicaLogs.map((log) => log.logEndOffset));
   const [tone, note] = partitionNote(partition, lostCount);
+  const size = mode === "raft" ? "Raft" : `${isr.length}/${replicas.length}`;
+  const members = nodes.filter((node) => isr.includes(node));
   return (
-    <div
-      className="board-column board-area"
-      role="group"
-      aria-label={`${name}, high watermark ${highWatermark}`}
-      data-ref={`partition:${name}`}
-      onClick={({ target }) => (target as Element).closest("button") === null && select(selection)}
-    >
-      <div className="board-head">
-        <Choice
-          of={`partition:${name}`}
-          selects={selection}
-          className="board-name"
-          title={name}
-          aria-label={partitionSentence(partition)}
-          tabIndex={isFirst ? 0 : -1}
-        >
-          <span className="cut-short" translate="no">
-            {partition.topic}
+    <div className="board-foot">
+      <i data-effect={isrIndex} />
+      {hasNotes ? (
+        <>
+          <span className="board-isr">
+            {mode === "raft" ? (
+              "Raft group"
+            ) : (
+              <>
+                <b>ISR</b> {"{"}
+                {members.map((node, at) => (
+                  <span key={node}>
+                    {at > 0 ? ", " : ""}
+                    {changes.joinedIsr.includes(node) ? <ins>{node}</ins> : node}
+                  </span>
+                ))}
+                {"}"} {changes.leftIsr.length > 0 ? <del>{changes.leftIsr.join(" ")}</del> : null}
+              </>
+            )}
           </span>
-          -{partition.partition}
-        </Choice>
-        {isFull ? (
-          <>
-            <span className="board-flag">
-              <span>High watermark</span> <b>{countText(highWatermark)}</b>
-            </span>
-            <EffectTag partition={name} part="replicas" />
-            <div className="board-indexes board-records" aria-hidden="true">
-              <span>{replicaLogs.some((log) => countBefore(offsets[0]!, log) > 0) ? "…" : ""}</span>
-              {offsets.map((offset) => (
-                <span key={offset}>{offset >= 0 && offset < end && end <= 1000 ? offset : ""}</span>
-              ))}
-            </div>
-          </>
-        ) : null}
-      </div>
-      {nodes.map((node) => {
-        const log = replicaLogs.find((one) => one.node === node);
-        return log === undefined ? (
-          <div key={node} className="board-slot" />
-        ) : (
-          <Replica key={node} partition={partition} log={log} isFull={isFull} />
-        );
-      })}
-      <div className="board-foot">
-        {isFull ? (
-          <>
-            <span className="board-isr">
-              {partition.mode === "raft" ? (
-                "No ISR"
-              ) : (
-                <>
-                  <b>ISR</b> {nodeSet(nodes.filter((node) => isr.includes(node)))}
-                  <EffectTag partition={name} part="isr" />
-                </>
-              )}
-            </span>
-            <span className={`tone-${tone}`}>{note}</span>
-          </>
-        ) : (
-          <>
-            <span className={`board-size is-${isrTone(partition)}`}>
-              {partition.offline
-                ? "offline"
-                : partition.mode === "raft"
-                  ? "No ISR"
-                  : `${isr.length} of ${partition.replicas.length}`}
-            </span>
-            <b className="board-watermark">{countText(highWatermark)}</b>
-          </>
-        )}
-      </div>
-      <Acknowledged name={name} offsets={offsets} />
+          <span className={`tone-${tone}`}>{note}</span>
+        </>
+      ) : (
+        <span
+          className={`board-size is-${tone === "bad" ? tone : isrTone(partition)}`}
+          title={note || (mode === "raft" ? "Raft group" : "ISR size")}
+        >
+          {offline ? "off" : Math.max(lostCount, partition.uncleanLossCount) > 0 ? "lost" : size}
+        </span>
+      )}
     </div>
   );
-});
+}
 
 export function isrTone({ offline, belowMinIsr, underReplicated }: PartitionView): Note[0] {
   return offline || belowMinIsr ? "bad" : underReplicated ? "warn" : "plain";
@@ -121,146 +208,23 @@ export function isrTone({ offline, belowMinIsr, underReplicated }: PartitionView
 
 /** The most important fact that the column does not draw. */
 function partitionNote(partition: PartitionView, lostCount: number): Note {
-  const { offline, belowMinIsr, minInsyncReplicas, proposedIsr, mode } = partition;
+  const { offline, belowMinIsr, minInsyncReplicas, proposedIsr } = partition;
   const lost = Math.max(lostCount, partition.uncleanLossCount);
   if (offline) return ["bad", "Offline"];
   if (lost > 0) return ["bad", `${countText(lost)} lost`];
   if (belowMinIsr) return ["bad", `Below min ISR ${minInsyncReplicas}`];
-  if (proposedIsr !== null) return ["warn", `Proposed ${nodeSet(proposedIsr)}`];
-  return ["plain", mode === "raft" ? "Raft group" : ""];
-}
-
-interface ReplicaProps {
-  readonly partition: PartitionView;
-  readonly log: ReplicaLogView;
-}
-
-function Replica({
-  partition,
-  log,
-  isFull,
-}: ReplicaProps & Pick<ColumnProps, "isFull">): ReactNode {
-  const { name, highWatermark, isr } = partition;
-  const label = replicaSentence(partition, log);
-  const [tone, note] = replicaNote(partition, log);
-  const tag = log.role === "leader" ? <EffectTag partition={name} part="leader" /> : null;
-  const more = log.logEndOffset - highWatermark - 1;
-  return (
-    <div
-      className={`board-slot offers-why ${isr.includes(log.node) ? "in-isr" : ""}`}
-      role="group"
-      aria-label={label}
-    >
-      <div className="board-records">
-        <ReplicaMark role={log.role} isDown={!log.alive} text={log.node} />
-        <Records partition={partition} log={log} />
-        {more > 0 ? <span className="board-more">+{countText(more)}</span> : null}
-      </div>
-      <span className={`board-note tone-${tone}`}>
-        {note}
-        {isFull ? tag : null}
-      </span>
-      {isFull ? null : tag}
-      {note === "" ? null : (
-        <WhyButton subject={`replica:${name}:${log.node}`} fact={`${name} on ${label}`} />
-      )}
-    </div>
-  );
-}
-
-const shownOffsets = ({ highWatermark }: PartitionView): readonly number[] => [
-  highWatermark - 2,
-  highWatermark - 1,
-  highWatermark,
-];
-
-const countBefore = (offset: number, log: ReplicaLogView): number =>
-  Math.min(offset, log.logEndOffset) - log.logStartOffset;
-
-/** A replica's records around the high watermark. The first lies on a pile of the earlier ones. */
-export function Records({ partition, log }: ReplicaProps): ReactNode {
-  const { name, replicaLogs } = partition;
-  const leader = replicaLogs.find(({ role }) => role === "leader");
-  return shownOffsets(partition).map((offset, at) => {
-    const record = log.records.find((one) => one.offset === offset);
-    const look = recordLook(offset, record, log, leader, partition.leaderEpoch);
-    if (look === null) return <span key={offset} />;
-    const isMarker = record?.transaction === "marker";
-    const earlier = at === 0 ? countBefore(offset, log) : 0;
-    const pile = earlier > 0 ? `; earlier records: ${countText(earlier)}` : "";
-    return (
-      <Tile
-        key={offset}
-        look={look}
-        hue={isMarker ? "ink" : "record"}
-        className={earlier > 0 ? "is-pile" : ""}
-        title={`offset ${offset}${record ? `: ${record.key}=${record.value}` : ""}${pile}`}
-        data-ref={`record:${name}:${offset}`}
-      >
-        {record === undefined ? "" : isMarker ? record.value[0] : recordText(record)}
-      </Tile>
-    );
-  });
-}
-
-function replicaNote(partition: PartitionView, { node, role, alive }: ReplicaLogView): Note {
-  const member = memberRole(partition.move, node);
-  if (member !== null) return ["plain", member.title];
-  if (role === "leader") return alive ? ["plain", "Leader"] : ["bad", "Leader down"];
-  if (partition.removingReplicas.includes(node)) return ["warn", "Removing"];
-  if (partition.addingReplicas.includes(node)) return ["warn", "Adding"];
-  return role === "outOfIsr" ? ["warn", "Out of ISR"] : ["plain", ""];
-}
-
-/** Null if the offset has no record on this replica or on its leader. */
-function recordLook(
-  offset: number,
-  record: RecordView | undefined,
-  log: ReplicaLogView,
-  leader: ReplicaLogView | undefined,
-  leaderEpoch: number,
-): CellLook | null {
-  if (offset < log.logStartOffset) return null;
-  if (offset >= log.logEndOffset) return offset < (leader?.logEndOffset ?? 0) ? "empty" : null;
-  if (record !== undefined && leader?.alive === true && record.leaderEpoch < leaderEpoch) {
-    // An earlier leader's record that the current leader lacks will be truncated.
-    const kept = leader.records.find((one) => one.offset === offset) ?? record;
-    if (offset >= leader.logEndOffset || kept.leaderEpoch !== record.leaderEpoch) return "lost";
-  }
-  if (offset >= log.durableOffset) return "unsynced";
-  if (!log.alive) return "pale";
-  return record?.transaction === "open" || record?.transaction === "aborted"
-    ? record.transaction
-    : "solid";
-}
-
-interface ReplicaMarkProps {
-  readonly role: ReplicaLogView["role"];
-  readonly isDown?: boolean;
-  readonly text?: string;
-}
-
-/** A replica is a square: solid with a pennant for the partition leader, outlined for a follower. */
-export function ReplicaMark({ role, isDown = false, text }: ReplicaMarkProps): ReactNode {
-  return (
-    <span className={`board-replica is-${role}${isDown ? " is-down" : ""}`} aria-hidden="true">
-      {role === "leader" ? (
-        <svg width="10" height="10">
-          <Pennant x={1} y={10} height={10} />
-        </svg>
-      ) : null}
-      {text}
-    </span>
-  );
+  return proposedIsr === null ? ["plain", ""] : ["warn", `Proposed ${nodeSet(proposedIsr)}`];
 }
 
 /** The user's records as the producer knows them, each under its offset. */
 function Acknowledged({
   name,
   offsets,
+  letters,
 }: {
   readonly name: string;
   readonly offsets: readonly number[];
+  readonly letters: number;
 }): ReactNode {
   const sent = useList(({ world }) => world?.sent.filter((one) => one.partition === name) ?? []);
   const isKept = ({ state, isLost }: SentRecordView): boolean =>
@@ -269,23 +233,32 @@ function Acknowledged({
     sent.findLast((one) => isKept(one) && one.offset === offset),
   );
   const last = sent.at(-1);
-  if (last !== undefined && (!isKept(last) || (last.offset ?? 0) > offsets[2]!)) shown[2] = last;
-  const checkAt = shown.findIndex((one) => one !== undefined && isKept(one));
+  if (last !== undefined && (!isKept(last) || (last.offset ?? 0) > (offsets.at(-1) ?? -1)))
+    shown[Math.max(0, offsets.length - 1)] = last;
   return (
-    <div className="board-acked board-records" aria-hidden="true">
-      {[undefined, ...shown].map((record, at) =>
-        record === undefined ? (
-          <span key={at}>{at === checkAt ? <Icon name="check" /> : null}</span>
-        ) : (
-          <SentTile key={at} record={record} />
-        ),
-      )}
+    <div className="board-acked" aria-hidden="true">
+      {shown.some((one) => one !== undefined && isKept(one)) ? <Icon name="check" /> : null}
+      <div className="board-records">
+        {shown.map((record, at) =>
+          record === undefined ? (
+            <span key={at} />
+          ) : (
+            <SentTile key={at} record={record} letters={letters} />
+          ),
+        )}
+      </div>
     </div>
   );
 }
 
 /** A record at its producer: outlined until it is acknowledged. */
-export function SentTile({ record }: { readonly record: SentRecordView }): ReactNode {
+export function SentTile({
+  record,
+  letters = 3,
+}: {
+  readonly record: SentRecordView;
+  readonly letters?: number;
+}): ReactNode {
   const { state, isLost, key, value } = record;
   const look = isLost || state === "failed" ? "lost" : state === "acknowledged" ? "pale" : "open";
   return (
@@ -295,7 +268,7 @@ export function SentTile({ record }: { readonly record: SentRecordView }): React
       className="board-sent"
       title={`${key}=${value}: ${isLost ? "lost" : state}`}
     >
-      {recordText(record)}
+      {recordText(record, letters)}
     </Tile>
   );
 }

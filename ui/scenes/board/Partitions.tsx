@@ -1,239 +1,130 @@
-import { groups } from "d3-array";
+import { group, groups } from "d3-array";
 import { memo } from "react";
-import type { ReactNode } from "react";
+import type { CSSProperties, ReactNode } from "react";
 import { selects } from "../../controls/command/panelCommands.ts";
+import { isInternal } from "../../controls/command/partitionCommands.ts";
 import { perform } from "../../controls/command/perform.ts";
 import { TOPICS } from "../../controls/focusTargets.ts";
-import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useAct, usePage, useView } from "../../pageContext.ts";
-import { useBrush } from "../../shared/brush.ts";
 import { countText } from "../../shared/countText.ts";
 import { Drawing } from "../../shared/glyph/Icon.tsx";
 import { useDetails } from "../../shared/hooks/useDetails.ts";
 import { useList } from "../../shared/hooks/useList.ts";
-import { topicOf } from "../../shared/partitionName.ts";
-import { EffectTag } from "./Effects.tsx";
-import { partitionSentence } from "./labels.ts";
-import { Choice, useSelect } from "./marks.tsx";
-import { MemberTags } from "./Moves.tsx";
-import { isrTone, PartitionColumn, Records, ReplicaMark, SentTile } from "./PartitionColumn.tsx";
-import { usePartitionShape } from "./usePartitionShape.ts";
+import { numberOf, topicOf } from "../../shared/partitionName.ts";
+import { columnLayout, columnWidths } from "./layout.ts";
+import { classes } from "./marks.tsx";
+import { DeletedColumn, InternalColumn } from "./OtherColumns.tsx";
+import { PartitionColumn } from "./PartitionColumn.tsx";
 
 interface PartitionsProps {
   readonly nodes: readonly string[];
   readonly names: readonly string[];
-  readonly isCompact: boolean;
-  readonly isFull: boolean;
+  readonly width: number;
+  readonly rowHeight: number;
 }
 
-/** More columns than this keep their width and scroll. */
-const FITTING_MAX = 24;
-/** With more partitions, the Ready column gives up its width, and no column shows records. */
-export const FEW_MAX = 12;
-/** The width of the partition in use, in slim columns. */
-const USED_SPAN = 4;
-/** The least width of a slim column at which a wide one fits the tags of its members. */
-const MOVING_PITCH = 22;
-/** The names of the internal topics are wider than their columns. */
-const SHORT_NAMES = new Map([
-  ["__consumer_offsets", "Offsets"],
-  ["__transaction_state", "Txn state"],
-]);
+/** The view has the records of at most this many partitions (see `LookedAt.overview`). */
+const WITH_RECORDS_MAX = 12;
 const PLUS = ["M8 3v10M3 8h10"];
+const NONE = [] as const;
 
-/** A column per partition: with its newest records, or in a compact board only with its replicas, unless it is in use. */
+/** A column for each partition of the user's topics, and one for all internal ones. */
 export const Partitions = memo(function Partitions(props: PartitionsProps): ReactNode {
-  const { nodes, names, isCompact, isFull } = props;
-  const used = useView(({ world }) =>
-    isCompact && names.length <= FEW_MAX ? (world?.sent.at(-1)?.partition ?? null) : null,
-  );
-  // One wide column is enough to show how a Raft group moves, and a rebalance may move all of them.
-  const moving = useView(({ world }) =>
-    names.find((name) => world?.partitions[name]?.move?.members),
-  );
-  const wide = moving ?? used;
   const canChange = useView(
     ({ world, realBrokers }) => world !== null && realBrokers !== "watched",
   );
   const isEmbedded = useView(({ embed }) => embed !== null);
-  useDetails("overview", !isCompact);
-  useDetails("drawn", used);
-  const topics = groups(names, topicOf);
-  const pitch = names.length > FITTING_MAX ? 24 : 17;
-  const tracks = topics.map(([, own]) => {
-    const span = own.length + (own.includes(wide ?? "") ? USED_SPAN - 1 : 0);
-    const width = own.includes(moving ?? "")
-      ? span * Math.max(pitch, MOVING_PITCH)
-      : own.length * pitch;
-    return `minmax(${Math.max(52, width)}px, ${Math.max(2, span)}fr)`;
-  });
+  useDetails("overview", true);
   return (
     <section className="board-partitions" aria-label="Partitions">
       <div className="board-title">
         <h2>
           <b>Kafka</b> <span>records</span>
         </h2>
-        {isCompact ? <Legend /> : null}
         {canChange && !isEmbedded ? <AddTopic /> : null}
       </div>
-      {names.length === 0 ? (
-        <NoTopics canCreate={canChange} />
-      ) : (
-        <div
-          className="board-columns"
-          style={isCompact ? { gridTemplateColumns: tracks.join(" ") } : undefined}
-        >
-          {isCompact
-            ? topics.map(([topic, own]) => (
-                <div key={topic} className="board-topic">
-                  <h3 title={topic} aria-label={topic} translate="no">
-                    <span className="cut-short">{SHORT_NAMES.get(topic) ?? topic}</span>
-                  </h3>
-                  {own.map((name) => (
-                    <SlimColumn
-                      key={name}
-                      name={name}
-                      nodes={nodes}
-                      isFirst={name === names[0]}
-                      hasTag={names.length <= FEW_MAX}
-                      details={name === moving ? "members" : name === wide ? "records" : null}
-                    />
-                  ))}
-                  <Acknowledged topic={topic} />
-                </div>
-              ))
-            : names.map((name, at) => (
-                <PartitionColumn
-                  key={name}
-                  name={name}
-                  nodes={nodes}
-                  isFirst={at === 0}
-                  isFull={isFull}
-                />
-              ))}
-        </div>
-      )}
+      <Columns {...props} />
+      {props.names.length === 0 ? <NoTopics canCreate={canChange} /> : null}
     </section>
   );
 });
 
-function Legend(): ReactNode {
-  return (
-    <span className="board-legend" aria-hidden="true">
-      <ReplicaMark role="leader" /> leader
-      <span className="in-isr">
-        <ReplicaMark role="inIsr" />
-      </span>
-      in ISR
-      <ReplicaMark role="outOfIsr" /> out of ISR
-    </span>
+function Columns({ nodes, names, width, rowHeight }: PartitionsProps): ReactNode {
+  const effects = useView(({ world }) => world?.log.recent?.effects ?? NONE);
+  const catchUps = useView(({ world }) => world?.log.recent?.catchUps ?? NONE);
+  const deleted = useView(({ world }) => world?.log.recent?.deleted ?? NONE);
+  // One wide column is enough to show how a Raft group moves, and a rebalance may move all of them.
+  const moving = useView(({ world }) =>
+    names.find((name) => world?.partitions[name]?.move?.members && !isInternal(name)),
   );
-}
-
-interface SlimColumnProps {
-  readonly name: string;
-  readonly nodes: readonly string[];
-  readonly isFirst: boolean;
-  readonly hasTag: boolean;
-  /** The contents of a wide column. */
-  readonly details: "records" | "members" | null;
-}
-
-const SlimColumn = memo(function SlimColumn({
-  name,
-  nodes,
-  isFirst,
-  hasTag,
-  details,
-}: SlimColumnProps): ReactNode {
-  const select = useSelect();
-  const partition = usePartitionShape(name);
-  const { lit, brush } = useBrush(`partition:${name}`);
-  if (partition === undefined) return null;
-  const selection = { kind: "partition", partition: name } as const;
-  const label = partitionSentence(partition);
+  const [own, internal] = [names.filter((name) => !isInternal(name)), names.filter(isInternal)];
+  const gone = new Map(deleted.map((one) => [one.name, one]));
+  const shown = [...new Set([...own, ...gone.keys()])].sort(byTopicAndNumber);
+  if (shown.length + internal.length === 0) return null;
+  const widths = columnWidths(width, shown.length, {
+    hasInternal: internal.length > 0,
+    hasMoving: moving !== undefined,
+  });
+  const layout = columnLayout(widths.plain, rowHeight);
+  const effectsOn = group(effects, ({ partition }) => partition);
+  const catchUpsOn = group(catchUps, ({ partition }) => partition);
+  const hasRecords = own.length <= WITH_RECORDS_MAX;
   return (
     <div
-      className={`board-column${lit ? " lit" : ""}${details === "members" ? " is-moving" : ""}`}
-      style={details ? { gridColumn: `span ${USED_SPAN}` } : undefined}
-      title={label}
-      {...brush}
+      className={classes("board-columns", !hasRecords && "is-crowded")}
+      style={{ "--gap": `${widths.gap}px` } as CSSProperties}
     >
-      <div className="board-area" onClick={() => select(selection)}>
-        <div className="board-head">
-          <Choice
-            of={`partition:${name}`}
-            selects={selection}
-            aria-label={label}
-            tabIndex={isFirst ? 0 : -1}
-          >
-            {partition.partition}
-          </Choice>
-          {hasTag ? <EffectTag partition={name} part="replicas" /> : null}
+      {groups(shown, topicOf).map(([topic, ofTopic]) => (
+        <div key={topic} className="board-topic">
+          {layout.omits.includes("topic") ? (
+            <h3 title={topic} translate="no">
+              <span className="cut-short">{topic}</span>
+            </h3>
+          ) : null}
+          {ofTopic.map((name) =>
+            gone.has(name) ? (
+              <DeletedColumn key={name} partition={gone.get(name)!} {...{ nodes, layout }} />
+            ) : (
+              <PartitionColumn
+                key={name}
+                {...{ name, nodes, hasRecords }}
+                layout={
+                  name === moving
+                    ? { ...columnLayout(widths.moving, rowHeight), omits: layout.omits }
+                    : layout
+                }
+                isFirst={name === own[0]}
+                effects={effectsOn.get(name) ?? NONE}
+                catchUps={catchUpsOn.get(name) ?? NONE}
+              />
+            ),
+          )}
+          <Produced topic={topic} />
         </div>
-        {nodes.map((node) => {
-          const log = partition.replicaLogs.find((one) => one.node === node);
-          const isMoving = [...partition.addingReplicas, ...partition.removingReplicas].includes(
-            node,
-          );
-          return (
-            <div
-              key={node}
-              className={partition.isr.includes(node) ? "board-slot in-isr" : "board-slot"}
-            >
-              {log === undefined ? null : <ReplicaMark role={log.role} isDown={!log.alive} />}
-              {hasTag && log?.role === "leader" ? (
-                <EffectTag partition={name} part="leader" />
-              ) : null}
-              {details === "records" ? <SlimRecords name={name} node={node} /> : null}
-              {details === "members" ? (
-                <MemberTags partition={name} node={node} />
-              ) : isMoving ? (
-                <b className="board-move">
-                  {partition.removingReplicas.includes(node) ? "−" : "+"}
-                </b>
-              ) : null}
-            </div>
-          );
-        })}
-        <div className="board-foot" aria-hidden="true">
-          <span className={`board-size is-${isrTone(partition)}`}>
-            {partition.offline ? "off" : partition.mode === "raft" ? "–" : partition.isr.length}
-          </span>
-          <span>
-            <Watermark name={name} />
-          </span>
-        </div>
-      </div>
-      {lit ? <WhyButton subject={`partition:${name}`} fact={label} /> : null}
+      ))}
+      {internal.length > 0 ? (
+        <InternalColumn
+          names={internal}
+          layout={{
+            ...layout,
+            width: widths.internal,
+            mark: Math.min(layout.mark, widths.internal - 7),
+          }}
+          {...{ nodes, effects }}
+        />
+      ) : null}
     </div>
   );
-});
-
-function SlimRecords({ name, node }: Readonly<Record<"name" | "node", string>>): ReactNode {
-  const partition = useView(({ world }) => world?.partitions[name]);
-  const log = partition?.replicaLogs.find((one) => one.node === node);
-  return (
-    partition &&
-    log && (
-      <span className="board-slim-records">
-        <Records partition={partition} log={log} />
-      </span>
-    )
-  );
 }
 
-/** Separate from its column, because it changes with every record. A slim column fits three characters. */
-function Watermark({ name }: { readonly name: string }): ReactNode {
-  const text = useView(({ world }) => {
-    const offset = world?.partitions[name]?.highWatermark ?? 0;
-    return offset < 1000 ? String(offset) : `${Math.floor(offset / 1000)}k`;
-  });
-  return <span className="board-number">{text}</span>;
+/** The order of the view's partitions, so that a deleted one keeps its place. */
+function byTopicAndNumber(a: string, b: string): number {
+  if (topicOf(a) !== topicOf(b)) return topicOf(a) < topicOf(b) ? -1 : 1;
+  return Number(numberOf(a)) - Number(numberOf(b));
 }
 
-/** The counts of a topic's running producers, or else the newest records that the user sent to it. */
-function Acknowledged({ topic }: { readonly topic: string }): ReactNode {
+/** The counts of a topic's running producers. They cover the records that the user sent to it. */
+function Produced({ topic }: { readonly topic: string }): ReactNode {
   const [producers = 0, acked = 0, waiting = 0] = useList(({ world }) => {
     const own =
       world?.clients.filter((one) => one.kind === "producer" && one.topic === topic) ?? [];
@@ -241,18 +132,8 @@ function Acknowledged({ topic }: { readonly topic: string }): ReactNode {
       own.reduce((total, one) => total + (one[field] ?? 0), 0);
     return [own.length, sum("acknowledgedCount"), sum("waitingCount")];
   });
-  const sent = useList(
-    ({ world }) =>
-      world?.sent.filter((one) => world.partitions[one.partition]?.topic === topic).slice(-3) ?? [],
-  );
-  return producers === 0 ? (
-    <div className="board-acked" aria-hidden="true">
-      {sent.map((record) => (
-        <SentTile key={record.id} record={record} />
-      ))}
-    </div>
-  ) : (
-    <p className="board-acked is-counted">
+  return producers === 0 ? null : (
+    <p className="board-produced">
       <span>
         <b>{countText(acked)}</b> acked
         <br />

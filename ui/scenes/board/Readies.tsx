@@ -6,9 +6,9 @@ import { countText } from "../../shared/countText.ts";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { setText } from "../../shared/setText.ts";
 import { readyState, readySentence, stageSummary } from "./labels.ts";
-import { Choice, Tile } from "./marks.tsx";
+import { Choice, classes, Tile } from "./marks.tsx";
 
-/** Each broker's open Ready, or else its last synced one. */
+/** Each broker's open Ready, or else its last synced one, as a line under its log. */
 export const Readies = memo(function Readies({
   nodes,
 }: {
@@ -21,14 +21,14 @@ export const Readies = memo(function Readies({
       </div>
       {nodes.map((node) => (
         <div key={node} className="board-row">
-          <Card node={node} />
+          <Line node={node} />
         </div>
       ))}
     </section>
   );
 });
 
-function Card({ node }: { readonly node: string }): ReactNode {
+function Line({ node }: { readonly node: string }): ReactNode {
   // Every heartbeat changes the Ready's view, but none of these fields.
   const number = useView(({ world }) => world?.readies[node]?.number ?? 0);
   const open = useView(({ world }) => world?.readies[node]?.open ?? false);
@@ -38,31 +38,17 @@ function Card({ node }: { readonly node: string }): ReactNode {
   if (stages === undefined) return null;
   if (awaitsMetadata) return <span className="board-aside cut-short">Waiting to start</span>;
   const ready = { node, number, open, stages, gate };
-  const state = readyState(ready);
-  const look = number === 0 ? "is-none" : open ? "is-open" : "is-done";
+  const held = open ? readyState(ready) : null;
   return (
     <Choice
       of={`batch:${node}:${number}`}
       selects={{ kind: "ready", node }}
-      className={`board-card ${look}`}
+      className={`board-ready ${number === 0 ? "is-none" : open ? "is-open" : "is-done"}`}
       aria-label={readySentence(ready)}
     >
-      {number === 0 ? (
-        "none"
-      ) : (
+      {number === 0 ? null : (
         <>
-          <span className="card-head">
-            <b>#{countText(number)}</b>
-            {state === null ? null : <span className="card-state">{state}</span>}
-            <span className="card-dots">
-              {stages.map((stage) => (
-                <i
-                  key={stage.name}
-                  className={`is-${stage.state}${stage.isHeld ? " is-held" : ""}`}
-                />
-              ))}
-            </span>
-          </span>
+          {held === null ? <b>#{countText(number)}</b> : <b className="tone-warn">{held}</b>}
           {stages.slice(0, 2).map(step)}
           {gate === null ? null : <Fsync gate={gate} />}
           {stages.slice(2).map(step)}
@@ -78,22 +64,22 @@ function step(stage: ReadyStageView): ReactNode {
   const { verb, noun, subject, item } = summary;
   const isPending = stage.name === "persist" && !item.durable && stage.state !== "done";
   return (
-    <span key={stage.name} className={`card-step is-${stage.name} is-${item.kind}`}>
-      <span className="card-verb">{verb}</span>
+    <span key={stage.name} className={`loop-part is-${stage.name}`}>
       {item.flight === null ? (
         <Tile look={isPending ? "unsynced" : "pale"} hue={item.term}>
+          <span className="loop-verb">{verb.toLowerCase()}&nbsp;</span>
           <span className="cut-short">
-            <span className="card-noun">{noun}</span>
-            {subject}
-            {item.isRecord ? <span className="card-noun">: {item.text}</span> : null}
+            {noun + subject}
+            {item.isRecord ? <span className="loop-extra">: {item.text}</span> : null}
           </span>
         </Tile>
       ) : (
-        <span className={item.held ? "card-message cut-short is-held" : "card-message cut-short"}>
-          {noun + subject}
+        <span className={classes("loop-message cut-short", item.held && "is-held")}>
+          <span className="loop-noun">{noun}</span>
+          {subject}
+          {item.held ? <span className="loop-extra">, held</span> : null}
         </span>
       )}
-      {item.held ? <span className="card-held">held</span> : null}
     </span>
   );
 }
@@ -107,12 +93,10 @@ function Fsync({ gate: { state, startedAtUs, endsAtUs } }: { readonly gate: Gate
     const share = leftUs === 0 ? 0 : leftUs / (endsAtUs - startedAtUs);
     bar.current?.style.setProperty("--left", `${share * 100}%`);
     for (const layer of bar.current?.children ?? []) {
-      setText(layer.lastElementChild, leftUs === 0 ? "" : `${msText(leftUs)} left`);
+      setText(layer.lastElementChild, leftUs === 0 ? "" : msText(leftUs));
     }
   });
-  const time = { writing: null, none: "not started", durable: msText(endsAtUs - startedAtUs) }[
-    state
-  ];
+  const time = state === "durable" ? msText(endsAtUs - startedAtUs) : null;
   const layer = (
     <span>
       <span>fsync</span>
@@ -120,9 +104,11 @@ function Fsync({ gate: { state, startedAtUs, endsAtUs } }: { readonly gate: Gate
     </span>
   );
   return (
-    <span key={state} ref={bar} className={`card-fsync is-${state}`}>
-      {layer}
-      {state === "writing" ? layer : null}
+    <span className="loop-part is-fsync">
+      <span key={state} ref={bar} className={`loop-fsync is-${state}`}>
+        {layer}
+        {state === "writing" ? layer : null}
+      </span>
     </span>
   );
 }

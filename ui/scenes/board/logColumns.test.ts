@@ -2,10 +2,17 @@ import { createWorld } from "@chronik/core/sim/clients";
 import { scriptedRun } from "@chronik/core/sim/actions";
 import { Projector } from "@chronik/core/view";
 import { expect, test } from "vitest";
-import { columnWord, edgeOf, foldedColumns, lastColumns, termAt, wordsOf } from "./logColumns.ts";
+import {
+  columnLabel,
+  edgeOf,
+  foldedColumns,
+  lastColumns,
+  recentLabels,
+  termAt,
+} from "./logColumns.ts";
 
-/** A node's cells, each as "indexes term word", after a script that starts with a topic. */
-function cellsAfter(script: string, node: string, partitionCount = 3): string {
+/** A node's cells, each as "indexes term label", after a script that starts with a topic. */
+function cellsAfter(script: string, node: string, count = 4, partitionCount = 3): string {
   const start = `cluster seed=1042\nrun until=2s\ncreateTopic orders partitionCount=${partitionCount}`;
   const { run, endsAtUs } = scriptedRun(`${start}\nrun until=5950ms\n${script}`);
   const projector = new Projector();
@@ -14,33 +21,48 @@ function cellsAfter(script: string, node: string, partitionCount = 3): string {
   world.runUntil(endsAtUs);
   const { log, logs } = projector.project(world);
   const [row, rows] = [logs[node]!, Object.values(logs)];
-  return foldedColumns(Math.max(...rows.map(({ lastIndex }) => lastIndex)), 4, log, rows)
+  return foldedColumns(Math.max(...rows.map(({ lastIndex }) => lastIndex)), count, log, rows)
     .filter(({ from }) => from <= row.lastIndex)
     .map(({ from, to }) => ({ from, to: Math.min(to, row.lastIndex) }))
     .map(({ from, to }) => {
-      const word = columnWord(row, { from, to }, log, wordsOf(log));
-      return `${from === to ? to : `${from}-${to}`} ${termAt(row, to)} ${word}`;
+      const [word, subject] = columnLabel(row, { from, to }, log, recentLabels(log));
+      return `${from === to ? to : `${from}-${to}`} ${termAt(row, to)} ${word} ${subject}`.trim();
     })
     .join(", ");
 }
 
+test("each entry since the action has its own cell if they all fit", () => {
+  expect(cellsAfter("kill n2\nrun 6s", "n1", 7)).toBe(
+    "1-11 1 earlier, 12 2 no-op, 13 2 fence n2, 14 2 ISR orders-0, 15 2 leader orders-1, 16 2 ISR orders-2, 17 2 ISR orders-1",
+  );
+});
+
 test.each([
-  ["", "n2", "1-4 1 earlier, 5-7 1 broker, 8 1 topic, 9-11 1 assign"],
-  ["kill n1\nrun 5s", "n2", "1-11 1 earlier, 12 1 fence, 13 1 leader, 14-16 1 isr"],
-  ["deleteTopic orders\nrun 1s", "n2", "1-11 1 earlier, 12 1 delete"],
-  ["kill n2\nrun 6s", "n1", "1-11 1 earlier, 12-14 2 fence+, 15 2 leader, 16-17 2 isr"],
-])("after %j, the log of %s folds by command", (script, node, cells) => {
+  ["", "n2", "1-4 1 earlier, 5-7 1 register ×3, 8 1 create orders, 9-11 1 assign ×3"],
+  ["kill n1\nrun 5s", "n2", "1-11 1 earlier, 12 1 fence n1, 13 1 leader orders-0, 14-16 1 ISR ×3"],
+  ["deleteTopic orders\nrun 1s", "n2", "1-11 1 earlier, 12 1 delete orders"],
+  [
+    "kill n2\nrun 6s",
+    "n1",
+    "1-11 1 earlier, 12-14 2 fence +2 more, 15 2 leader orders-1, 16-17 2 ISR ×2",
+  ],
+])("after %j, four columns fold the log of %s by command", (script, node, cells) => {
   expect(cellsAfter(script, node)).toBe(cells);
+});
+
+test("the entries that a node has caught up on have their own column", () => {
+  const script = "kill n1\nrun 5s\nrestart n1\nrun 3s";
+  expect(cellsAfter(script, "n1")).toMatch(/^1-11 1 earlier, 12-16 1 earlier, 17/);
 });
 
 test("an isolated leader's own entry keeps its word", () => {
   const script = "cut n2\ncreateTopic users node=n2\nrun 6s";
-  expect(cellsAfter(script, "n2")).toMatch(/^1-11 1 earlier, 12 1 topic/);
+  expect(cellsAfter(script, "n2")).toMatch(/^1-11 1 earlier, 12 1 create users/);
 });
 
 test("a failover that is longer than the window keeps its terms and words", () => {
-  expect(cellsAfter("kill n2\nrun 6s", "n1", 60)).toMatch(
-    /^1-68 1 earlier, 69-\d+ 2 fence\+, \S+ 2 leader\+, \S+ 2 isr$/,
+  expect(cellsAfter("kill n2\nrun 6s", "n1", 4, 60)).toMatch(
+    /^1-68 1 earlier, 69-\d+ 2 fence \+\d+ more, \S+ 2 leader \+\d+ more, \S+ 2 ISR ×\d+$/,
   );
 });
 

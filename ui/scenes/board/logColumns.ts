@@ -1,4 +1,4 @@
-import type { EntryGroupView, LogHeadView, LogRowView } from "@chronik/core/view";
+import type { EntryGroupView, EntryLabelView, LogHeadView, LogRowView } from "@chronik/core/view";
 
 /** The indexes that one column of the board's logs covers. */
 export interface LogColumn {
@@ -32,20 +32,24 @@ const breaksOf = ({ stranded, tornIndex }: LogRowView): readonly number[] => [
 ];
 
 /** The weightiest groups first, and among equals the newest. */
-export const byWeight = (a: EntryGroupView, b: EntryGroupView): number =>
+const byWeight = (a: EntryGroupView, b: EntryGroupView): number =>
   b.weight - a.weight || b.indexes.at(-1)! - a.indexes.at(-1)!;
 
 /** The command of each index that the view knows, in one word. */
-export function wordsOf({ columns, recent }: LogHeadView): ReadonlyMap<number, string> {
+function wordsOf({ columns, recent }: LogHeadView): ReadonlyMap<number, string> {
   const words = new Map(columns.map(({ index, word }) => [index, word]));
   for (const { indexes, word } of recent?.groups ?? [])
     for (const index of indexes) words.set(index, word);
   return words;
 }
 
+/** The number of columns while no entry is newer than the last action. */
+const QUIET_MAX = 4;
+
 /**
- * At most `count` columns for the whole log. In order of priority, they meet at the logs' breaks, at the last action,
- * around the weightiest entries since, and wherever the command changes.
+ * At most `count` columns for the whole log: one for each entry since the last action, if they fit. Otherwise they meet, in
+ * order of priority, at the logs' breaks, at that action, where a node began to catch up, around the weightiest entries,
+ * and wherever the command changes.
  */
 export function foldedColumns(
   last: number,
@@ -53,52 +57,72 @@ export function foldedColumns(
   head: LogHeadView,
   rows: readonly LogRowView[],
 ): readonly LogColumn[] {
-  if (last <= count) return lastColumns(last, last);
-  const { afterIndex = 0, groups = [], isSetup = true } = head.recent ?? {};
-  // Once an action has entries, all earlier ones share a column.
-  const floor = isSetup || groups.length === 0 ? 0 : afterIndex;
+  if (last <= Math.min(count, QUIET_MAX)) return lastColumns(last, last);
+  const { afterIndex = 0, groups = [], isSetup = true, catchUps = [] } = head.recent ?? {};
+  const isQuiet = isSetup || groups.length === 0;
   const words = wordsOf(head);
-  const differs = (end: number): boolean => end > floor && words.get(end) !== words.get(end + 1);
-  const wanted = new Set([
+  // Once an action has entries, all earlier ones share a column.
+  const differs = (end: number): boolean =>
+    (isQuiet || end > afterIndex) && words.get(end) !== words.get(end + 1);
+  const inLog = (ends: readonly number[]): number[] =>
+    [...new Set(ends)].filter((end) => end > 0 && end <= last);
+  const needed = inLog([
     last,
     ...rows.flatMap(breaksOf),
     afterIndex,
-    ...groups
-      .toSorted(byWeight)
-      .flatMap(({ indexes }) => [indexes[0]! - 1, indexes.at(-1)!])
-      .filter(differs),
-    ...[...words.keys()].sort((a, b) => b - a).filter(differs),
+    ...catchUps.flatMap(({ partition, from }) => (partition === null ? from - 1 : [])),
   ]);
-  const ends = [...wanted]
-    .filter((end) => end > 0 && end <= last)
-    .slice(0, count)
-    .sort((a, b) => a - b);
-  return ends.map((end, at) => ({ from: (ends[at - 1] ?? 0) + 1, to: end }));
+  const singles = inLog([...needed, ...groups.flatMap(({ indexes }) => indexes)]);
+  const ends =
+    !isQuiet && singles.length <= count
+      ? singles
+      : inLog([
+          ...needed,
+          ...groups
+            .toSorted(byWeight)
+            .flatMap(({ indexes }) => [indexes[0]! - 1, indexes.at(-1)!])
+            .filter(differs),
+          ...[...words.keys()].sort((a, b) => b - a).filter(differs),
+        ]).slice(0, isQuiet ? Math.min(count, Math.max(QUIET_MAX, needed.length)) : count);
+  return ends.sort((a, b) => a - b).map((end, at) => ({ from: (ends[at - 1] ?? 0) + 1, to: end }));
 }
 
-/** The word for a node's part of a column. Different commands get that of the weightiest, and a plus. */
-export function columnWord(
+/** The labels of the entries since the last action, by index. */
+export function recentLabels({ recent }: LogHeadView): ReadonlyMap<number, EntryLabelView> {
+  return new Map(
+    recent?.groups.flatMap(({ indexes, labels = [] }) =>
+      labels.map((label, at) => [indexes[at]!, label] as const),
+    ),
+  );
+}
+
+export type ColumnLabel = readonly [...EntryLabelView, isMixed?: true];
+
+/** The label of a node's part of a column. Different commands get the word of the weightiest. */
+export function columnLabel(
   row: LogRowView,
   { from, to }: LogColumn,
   head: LogHeadView,
-  words: ReadonlyMap<number, string>,
-): string {
+  recent: ReadonlyMap<number, EntryLabelView>,
+): ColumnLabel {
   // Until it is committed, a node's entry may differ from the leader's.
-  const wordAt = (index: number): string | undefined =>
-    (index > row.commit ? row.cells.find((one) => one.index === index)?.command : undefined) ??
-    (row.stranded.includes(index) ? undefined : words.get(index));
-  const word = wordAt(to);
-  let start = word === undefined ? from : to;
-  while (start > from && wordAt(start - 1) === word) start--;
-  if (word !== undefined && start === from) return word;
+  const labelAt = (index: number): EntryLabelView | undefined =>
+    row.cells.find((one) => one.index === index)?.shortLabel ??
+    (row.stranded.includes(index) ? undefined : recent.get(index));
+  const label = labelAt(to);
+  if (label !== undefined && from === to) return label;
+  let start = label === undefined ? from : to;
+  while (start > from && labelAt(start - 1)?.[0] === label?.[0]) start--;
+  if (label !== undefined && start === from) return [label[0], `×${to - from + 1}`];
   const { afterIndex = 0, groups = [] } = head.recent ?? {};
-  const main = groups
-    .toSorted((a, b) => b.weight - a.weight)
-    .find((group) =>
-      group.indexes.some((index) => index >= from && index <= to && wordAt(index) === group.word),
-    );
-  if (main !== undefined && from > afterIndex) return `${main.word}+`;
-  return from === 1 ? "earlier" : "…";
+  const [word] =
+    groups
+      .toSorted((a, b) => b.weight - a.weight)
+      .flatMap(({ indexes }) => indexes.find((index) => index >= from && index <= to) ?? [])
+      .map(labelAt)[0] ?? [];
+  if (word !== undefined && from > afterIndex && from > 1)
+    return [word, `+${to - from} more`, true];
+  return [from === 1 || to <= afterIndex ? "earlier" : "…", ""];
 }
 
 /** Where the entry at `index` ends, in columns from the left edge. */

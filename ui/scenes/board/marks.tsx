@@ -7,12 +7,12 @@ import type { CellLook } from "../marks/Cell.tsx";
 import { hueStyle } from "../marks/paint.ts";
 import type { Hue } from "../marks/paint.ts";
 
-/** How long a change is pointed out, in simulated time. */
-export const RECENT_US = 2_000_000;
-
 /** The index of the hovered or focused entry, or 0. */
 export const brushedEntry = ({ brush }: PageState): number =>
   brush?.startsWith("entry:") ? Number.parseInt(brush.slice("entry:".length)) : 0;
+
+export const classes = (...names: readonly (string | false | undefined)[]): string =>
+  names.filter(Boolean).join(" ");
 
 export function useSelect(): (selection: Selection) => void {
   const { dispatch } = usePage();
@@ -62,15 +62,12 @@ export function Tile({ look, hue, className = "", style, ...rest }: TileProps): 
 }
 
 /** A record's key, or its value if it has none. Keys in a series differ at their end, so that is what stays. */
-export function recordText({
-  key,
-  value,
-}: {
-  readonly key: string;
-  readonly value: string;
-}): string {
+export function recordText(
+  { key, value }: Readonly<Record<"key" | "value", string>>,
+  room: number,
+): string {
   const letters = Array.from(key === "" ? value : key);
-  return letters.slice(letters.length > 3 ? -2 : 0).join("");
+  return letters.slice(letters.length > room ? -Math.min(2, room) : 0).join("");
 }
 
 /** An entry's contents in one word: a record's key, or "no-op". */

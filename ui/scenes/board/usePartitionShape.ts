@@ -4,13 +4,18 @@ import { useView } from "../../pageContext.ts";
 
 /**
  * Selects a partition but ignores updates that only advance its logs. Such updates are continuous under
- * traffic, and a slim column does not show them.
+ * traffic, and only a column with records needs them, for which it sets `isLive`.
  */
-export function usePartitionShape(name: string): PartitionView | undefined {
+export function usePartitionShape(name: string, isLive = false): PartitionView | undefined {
   const last = useRef<PartitionView | undefined>(undefined);
   return useView((state) => {
     const next = state.world?.partitions[name];
-    if (last.current === undefined || next === undefined || !sameShape(last.current, next)) {
+    if (
+      isLive ||
+      last.current === undefined ||
+      next === undefined ||
+      !sameShape(last.current, next)
+    ) {
       last.current = next;
     }
     return last.current;
@@ -26,6 +31,7 @@ function sameShape(a: PartitionView, b: PartitionView): boolean {
     a.isr === b.isr &&
     a.belowMinIsr === b.belowMinIsr &&
     a.offline === b.offline &&
+    a.uncleanLossCount === b.uncleanLossCount &&
     a.mode === b.mode &&
     a.partitionEpoch === b.partitionEpoch &&
     a.replicaLogs.every((log, at) => log.alive === b.replicaLogs[at]?.alive) &&

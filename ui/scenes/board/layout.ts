@@ -1,0 +1,77 @@
+import type { PartitionView } from "@chronik/core/view";
+
+/** The sizes in a partition's column, in pixels. */
+export interface ColumnLayout {
+  readonly width: number;
+  /** The space on either side of a replica's mark. */
+  readonly pad: number;
+  readonly mark: number;
+  readonly record: number;
+  /** The number of records in a row. */
+  readonly slots: number;
+  /** The number of characters that fit in a record. */
+  readonly letters: number;
+  /** The texts that the column has no room for. */
+  readonly omits: readonly Detail[];
+}
+
+/** A narrower column leaves these out, in this order. Its marks and at least one record always stay. */
+const DETAILS = [
+  ["notes", 104],
+  ["topic", 50],
+  ["names", 40],
+  ["keys", 34],
+] as const;
+type Detail = (typeof DETAILS)[number][0];
+
+const SIZES = [
+  { from: 104, pad: 8, mark: 26, record: 27 },
+  { from: 64, pad: 3, mark: 20, record: 17 },
+  { from: 40, pad: 2, mark: 18, record: 13 },
+  { from: 0, pad: 1, mark: 11, record: 8 },
+] as const;
+
+/** The room that the high watermark's line takes between the records. */
+const LINE_WIDTH = 6;
+const RECORD_WIDTH_MAX = 31;
+const [WIDTH_MIN, WIDTH_MAX] = [23, 220];
+/** Fits the tags of a Raft group's members. */
+const MOVING_WIDTH = 104;
+
+export function columnLayout(width: number, rowHeight: number): ColumnLayout {
+  const { pad, ...size } = SIZES.find(({ from }) => width >= from)!;
+  const mark = Math.min(size.mark, Math.max(18, Math.floor(rowHeight / 2.8)));
+  const room = width - 2 * pad - mark - Math.min(LINE_WIDTH, 3 * pad);
+  const slots = Math.max(1, Math.floor(room / size.record));
+  const record = Math.min(RECORD_WIDTH_MAX, Math.floor(room / slots));
+  const omits = DETAILS.filter(([, needed]) => width < needed).map(([detail]) => detail);
+  return { width, pad, mark, record, slots, letters: record < 17 ? 1 : record < 24 ? 2 : 3, omits };
+}
+
+/** Shares `total` pixels among `count` partitions. If they cannot fit, they keep their least width, and scroll. */
+export function columnWidths(
+  total: number,
+  count: number,
+  { hasInternal, hasMoving }: Readonly<Record<"hasInternal" | "hasMoving", boolean>>,
+): Readonly<Record<"gap" | "plain" | "moving" | "internal", number>> {
+  const gap = total / count >= 100 ? 8 : 3;
+  const internal = total >= 300 ? 50 : WIDTH_MIN;
+  const room = total + gap - (hasInternal ? internal + gap : 0);
+  const share = (pixels: number, among: number): number =>
+    Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, Math.floor(pixels / Math.max(1, among)) - gap));
+  const even = share(room, count);
+  const moving = Math.max(even, MOVING_WIDTH);
+  return { gap, plain: hasMoving ? share(room - moving - gap, count - 1) : even, moving, internal };
+}
+
+/** The offsets that a column draws: the newest below the high watermark and, if there is room or need, the next one. */
+export function shownOffsets(
+  { highWatermark, replicaLogs }: Pick<PartitionView, "highWatermark" | "replicaLogs">,
+  slots: number,
+): readonly number[] {
+  const isAhead = replicaLogs.some((log) => log.logEndOffset > highWatermark);
+  const hasNext = slots > Math.min(2, highWatermark) || (slots === 2 && isAhead);
+  const end = highWatermark + Number(hasNext);
+  const first = Math.max(0, end - slots);
+  return Array.from({ length: end - first }, (_, at) => first + at);
+}
