@@ -145,3 +145,20 @@ test("at 1280 × 720, the Disk scene has one line of files, and shows all of a r
   await expect(cluster.diskRecords().last()).toBeInViewport({ ratio: 1 });
   await expect(cluster.disk().getByRole("gridcell").last()).toBeInViewport({ ratio: 1 });
 });
+
+test("the Group scene interrupts a bar while its partition has no live leader", async ({
+  cluster,
+  page,
+}) => {
+  await withTraffic(cluster);
+  await cluster.kill(await cluster.leaderOf("orders", 1));
+  await cluster.runCommand("Show the Group scene");
+  const lane = (name: string) => page.getByRole("img", { name: `${name}: c3 reads` });
+  await cluster.runFor(1);
+  await expect(lane("orders-1")).toHaveAccessibleName(/reads, no live leader for \d\.\d s$/);
+  await cluster.runFor(4);
+  await expect(lane("orders-1")).toHaveAccessibleName(
+    /reads, no live leader for 3\.\d s, c3 reads$/,
+  );
+  await expect(lane("orders-0")).toHaveAccessibleName("orders-0: c3 reads");
+});

@@ -19,6 +19,7 @@ import { plainEventView } from "../narration/events/plainEventView.ts";
 import { requestFaultEventView } from "../narration/events/requestFaultEventView.ts";
 import { LastRequests, requestOf } from "./requests/lastRequests.ts";
 import { lookupView } from "./requests/lookupView.ts";
+import { Outages } from "./outages.ts";
 import { PartitionViews } from "./partitionView.ts";
 import { pendingViews } from "./requests/pendingView.ts";
 import { RecordReader } from "./recordReader.ts";
@@ -65,6 +66,7 @@ export class BrokerViews {
   readonly #clients = new ClientViews();
   readonly #external = new ExternalClientViews();
   readonly #commits = new RecentCommits();
+  readonly #outages = new Outages();
   readonly #lookups = new WeakMap<Lookup, LookupView>();
   readonly #lastCommands = new LastRequests(ADMIN_RESPONSES_MAX, commandOf);
   readonly #adminResponses = new WeakMap<RequestRecord, AdminAnswerView>();
@@ -84,6 +86,7 @@ export class BrokerViews {
   /** `context` must not have observed the event yet. */
   observe(event: WorldEvent, context?: EventContext): void {
     if (context !== undefined) this.#details.observe(event, context);
+    if (context !== undefined) this.#outages.observe(event, context);
     this.#sent.observe(event);
     this.#commits.observe(event);
     this.#external.observe(event);
@@ -169,6 +172,7 @@ export class BrokerViews {
       partitionDetails: this.#details.of(drawn, world),
       groups: groupViews(processes, scene.partitions, this.#commits),
       assignments: this.#assignments.of([changes.at(-1)], () => recentAssignments(changes)),
+      outages: this.#outages.of(scene.context),
       transactions: this.#transactions?.of(world, scene.partitions) ?? null,
       ...(external && { external }),
       clients: this.#clients.of(clients),
