@@ -88,6 +88,7 @@ export class BrokerViews {
     if (context !== undefined) this.#details.observe(event, context);
     if (context !== undefined) this.#outages.observe(event, context);
     this.#sent.observe(event);
+    this.#requests.observe(event, context);
     this.#commits.observe(event);
     this.#external.observe(event);
     this.#writtenLogs.observe(event);
