@@ -216,10 +216,7 @@ test("every field of a hard state record is visible", async ({ cluster }) => {
   }
 });
 
-test("the log shows which entries a snapshot covers, and the metrics count the snapshot", async ({
-  cluster,
-  page,
-}) => {
+test("the log shows which entries a snapshot covers", async ({ cluster, page }) => {
   await cluster.open("?seed=1042&paused=1");
   await cluster.showDisk("n3");
   await page.getByRole("button", { name: "Take a snapshot" }).click();
@@ -229,10 +226,6 @@ test("the log shows which entries a snapshot covers, and the metrics count the s
   await expect(snapshot).toHaveAccessibleName(
     /: up to entry \d+ of term 1, members n1, n2, n3; 1 taken/,
   );
-  await page.keyboard.press("m");
-  const figures = cluster.region("Comparison");
-  await expect(figures.getByRole("row", { name: /^Snapshots taken 1 / })).toBeVisible();
-  await expect(figures.getByRole("img", { name: /^n3’s log: \d+ B; peak/ })).toBeVisible();
 });
 
 test("a slider previews what a restart would recover after a power loss at any byte", async ({

@@ -2,8 +2,6 @@ import { useEffect, useMemo, useRef } from "react";
 import type { ReactNode } from "react";
 import type { Selection } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
-import { MetricsPanel } from "../../panels/metrics/MetricsPanel.tsx";
-import { RequestPanel } from "../../panels/request/RequestPanel.tsx";
 import { Requests } from "../../panels/request/Requests.tsx";
 import { Board, HiddenBoard } from "../../scenes/board/Board.tsx";
 import type { BoardPart } from "../../scenes/board/Board.tsx";
@@ -19,6 +17,12 @@ import { takeFocus } from "../../shared/frame.ts";
 const AllEvents = lazyWithFallback(async () => (await import("./why/AllEvents.tsx")).AllEvents);
 const MessageDetails = lazyWithFallback(
   async () => (await import("./message/MessageDetails.tsx")).MessageDetails,
+);
+const RequestPanel = lazyWithFallback(
+  async () => (await import("../../panels/request/RequestPanel.tsx")).RequestPanel,
+);
+const MetricsPanel = lazyWithFallback(
+  async () => (await import("../../panels/metrics/MetricsPanel.tsx")).MetricsPanel,
 );
 
 const ALL_PARTS: readonly BoardPart[] = ["log", "ready", "partitions", "requests"];
