@@ -50,6 +50,8 @@ export interface ConsumerProbe {
   readonly errorCode?: ErrorCode;
   readonly memberId: string;
   readonly generation: number;
+  /** Set for a processor, which also produces. */
+  readonly transactionalId?: string;
   /** The timer of the group member's next heartbeat, or else of its last one. */
   readonly heartbeat?: { readonly atUs: number; readonly afterUs: number };
   readonly assigned: readonly { readonly partition: number; readonly position: number }[];

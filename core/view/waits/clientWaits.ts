@@ -21,7 +21,7 @@ export function requestWaits(world: WorldSource, scene: Scene, isStalled: boolea
   const common = {
     kind: "request",
     node,
-    subject: record ? `record:${operation.id}` : "waiting",
+    subject: record ? `record:${operation.id}` : `request:${request.id}`,
   } as const;
   const { clientRequestTimeoutUs, clientDeliveryTimeoutUs, clientCreateTimeoutUs } = world.options;
   const heldUs = request.endedAtUs === null ? heldUntil(scene, node, target?.name) : null;
@@ -146,6 +146,7 @@ export function transactionWaits({ clients }: WorldSource, coordinator: Timekeep
     clients.some(
       (one) =>
         one.kind === "guest" ||
+        (one.kind === "consumer" && one.transactionalId === id) ||
         (one.kind === "producer" && one.transactional?.transactionalId === id),
     );
   return (coordinator.broker.deadlines ?? []).flatMap((deadline) =>
@@ -158,7 +159,7 @@ export function transactionWaits({ clients }: WorldSource, coordinator: Timekeep
           label: say`The transaction times out in`,
           what: say`Transaction ${deadline.transactionalId} waits for its timeout.`,
           why: say`Its producer is gone, and only a new producer or the timeout can abort it.`,
-          subject: "waiting",
+          subject: `transaction:${deadline.transactionalId.replaceAll(":", "")}`,
         },
   );
 }

@@ -105,6 +105,10 @@ test.each([
   ["nodes without a majority", "kill n2; kill n1; run 1ms"],
   ["a leader without a majority", "kill n1; kill n3; run 1ms"],
   ["a transaction whose producer is running", OPEN],
+  [
+    "the transactions of a processor",
+    "createTopic b; run 1s; startProcessor c2 orders b transactionalId=p; startProducer c3 orders; run 9s",
+  ],
 ])("nothing waits in %s", (_, script) => {
   const { world, wait } = play(script);
   for (let step = 0; step < 200; step++) {

@@ -68,7 +68,8 @@ export function RingNode(props: RingNodeProps): ReactNode {
         )}
       </Actionable>
       <Label
-        {...labelPlace(seat, layout, text, role === "leader")}
+        {...labelPlace(seat, layout, text, role === "leader" || node.wasLeader)}
+        {...seat.labelShift}
         width={seat.labelWidth}
         className={`cluster-label is-${seat.side}`}
       >

@@ -48,7 +48,7 @@ export class Processor implements Program, RecordSink {
   }
 
   get probe(): ConsumerProbe {
-    return this.#consumer.probe;
+    return { ...this.#consumer.probe, transactionalId: this.#settings.transactionalId };
   }
 
   stop(isCrash: boolean): void {
