@@ -78,6 +78,8 @@ export default {
     /^@11ty\//,
     "markdown-it-anchor",
     "pagefind",
+    // Listed in scripts/screenshots/package.json.
+    "sharp",
   ],
   ignoreBinaries: ["apt-get", "go", "java", "mkfifo", "mvn", "openssl"],
 };

@@ -1,216 +1,33 @@
 /** `npm run screenshots`: captures the main states of the page, for the README, the manual and for review. */
-import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkNode, ensureChromium, ensurePackages, root, run, say, tool } from "./install.mjs";
 import { readOptions, refuse } from "./options.mjs";
+import { FAILOVER, saveAnimation } from "./screenshots/failover.mjs";
+import { glyph, LEADER, opened, PICTURES, STATES } from "./screenshots/states.mjs";
 
 const USAGE = `Usage: npm run screenshots [-- OPTIONS]
 Renders the important states of the production build in light, in dark and on a phone, and writes
-docs/screenshot.png for the README and docs/images for the manual.
+docs/images for the README and the manual, and docs/screenshot.png for previews of links.
   --out DIR    for all of them (default: test-results/screenshots)
-  --only NAME  only the states that have this in their names; "lectures" is every step on the stage
+  --only NAME  only the states that have this in their names; "readme" is the animation, "manual" the
+               manual's pictures, and "lectures" every step on the stage
   --no-build   uses the last build`;
 
 const PORT = Number(process.env.CHRONIK_PORT ?? 4198);
 const DESKTOP = { width: 1440, height: 900 };
 const LAPTOP = { width: 1280, height: 720 };
 const PHONE = { width: 390, height: 844 };
+/** A README shows an image about 850 px wide, so a wider window would make the text too small. */
+const README = { width: 1120, height: 700 };
 const LOOKS = [
   { look: "light", viewport: DESKTOP, colorScheme: "light" },
   { look: "dark", viewport: DESKTOP, colorScheme: "dark" },
   { look: "phone", viewport: PHONE, colorScheme: "light", hasTouch: true, deviceScaleFactor: 2 },
 ];
 
-const WRONG_SOLUTION = "isUpToDate(lastIndex: Index, lastTerm: Term): boolean {\n  return true;\n}";
 /** Without the markup that the browser tests print to stderr. */
 const NODE_RUN = readFileSync(join(root, "e2e", "nodeRun.jsonl"), "utf8").replaceAll(/<\/?b>/g, "");
-const LEADER = /^n\d, leader of term/;
-
-/** Each state has a URL and the steps that lead to it. */
-const STATES = {
-  "01-first-visit": {
-    address: "?seed=1042",
-    bring: (page) => page.waitForTimeout(700),
-  },
-  "02-election": {
-    address: "?scenario=five-brokers&seed=1042&paused=1",
-    async bring(page) {
-      for (let count = 0; count < 3; count++)
-        await page.getByRole("button", { name: "Send a record" }).click();
-      await give(page, "run for 1");
-      await opened(page);
-      await killLeader(page);
-      await page.getByRole("button", { name: "Dismiss" }).click();
-      // A voter is then writing its vote to disk, while its Ready holds the response.
-      const voters = glyph(page, /^n\d, follower.*term 2/);
-      for (let step = 0; step < 200 && (await voters.count()) < 2; step++) {
-        await page.keyboard.press(".");
-        await page.waitForTimeout(150);
-      }
-    },
-  },
-  "03-after-a-kill": {
-    address: "?seed=1042",
-    async bring(page) {
-      await killLeader(page);
-      await glyph(page, /^n\d, leader of term 2/).waitFor();
-      await page.waitForTimeout(1_500);
-      await page.keyboard.press("Space");
-    },
-  },
-  "04-cut": {
-    address: "?scenario=five-brokers&seed=1042",
-    async bring(page) {
-      await give(page, "cut off n1 n2");
-      await page.waitForTimeout(2_500);
-      await page.keyboard.press("Space");
-    },
-  },
-  "05-five-in-trouble": {
-    address: "?scenario=five-in-trouble",
-    bring: (page) => page.waitForTimeout(500),
-  },
-  "06-holds": {
-    address: "?seed=1042&paused=1",
-    async bring(page) {
-      await give(page, "Hold n1 before Persist");
-      await give(page, "create topic payments 3 partitions");
-      const append = page.getByRole("img", { name: /^append of entr.* to n3$/ });
-      for (let step = 0; step < 40 && (await append.count()) === 0; step++) {
-        await page.keyboard.press(".");
-        await page.waitForTimeout(60);
-      }
-      await give(page, `Hold ${await append.first().getAttribute("aria-label")}`);
-      await page.keyboard.press("1");
-      await page.keyboard.press("Space");
-      await page.waitForTimeout(1_500);
-      await page.keyboard.press("Space");
-    },
-  },
-  "07-comparison": {
-    address: "?seed=1042&paused=1",
-    async bring(page) {
-      await makeBranches(page);
-      await give(page, "Compare with branch A");
-    },
-  },
-  "08-menu": {
-    address: "?seed=1042&paused=1",
-    async bring(page) {
-      await glyph(page, LEADER).focus();
-      await page.keyboard.press("Enter");
-      await page.getByRole("menu").waitFor();
-    },
-  },
-  "09-palette": {
-    address: "?seed=1042&paused=1",
-    async bring(page) {
-      await page.keyboard.press("Control+k");
-      await page.getByRole("combobox", { name: "Command" }).fill("clock");
-    },
-  },
-  "10-share": {
-    address: "?seed=1042&paused=1",
-    async bring(page) {
-      await page.keyboard.press("s");
-      await page.getByRole("dialog", { name: "Share" }).waitFor();
-    },
-  },
-  "11-hundred-partitions": {
-    address: "?scenario=hundred-partitions&paused=1",
-    bring: (page) => page.waitForTimeout(500),
-  },
-  "12-past": {
-    address: "?seed=1042&paused=1",
-    async bring(page) {
-      await makeBranches(page);
-      await page.getByRole("slider", { name: "Time", exact: true }).press("PageDown");
-      await page.waitForTimeout(500);
-    },
-  },
-  "13-embed": {
-    address: "?scenario=five-in-trouble&embed=1&panels=cluster,time",
-    bring: (page) => page.waitForTimeout(500),
-  },
-  "14-help": {
-    address: "?seed=1042&paused=1",
-    async bring(page) {
-      await page.keyboard.press("?");
-      await page.getByRole("dialog", { name: "Help" }).waitFor();
-    },
-  },
-  "15-disk": {
-    address: "?scenario=five-in-trouble",
-    async bring(page) {
-      await page.keyboard.press("4");
-      await page.keyboard.press("d");
-      await page.getByRole("region", { name: "Disk" }).getByRole("option").last().waitFor();
-    },
-  },
-  "16-violation": {
-    address: "?scenario=lying-disk",
-    bring: (page) => page.getByRole("button", { name: /^(Violated: |1 violated)/ }).waitFor(),
-  },
-  "17-log": {
-    address: "?select=log:n2&scenario=five-in-trouble",
-    bring: (page) => page.waitForTimeout(500),
-  },
-  "17-partition": {
-    address: "?select=partition:orders-1&scenario=five-in-trouble",
-    bring: (page) => page.waitForTimeout(500),
-  },
-  "17-ready": {
-    address: "?select=ready:n3&scenario=five-in-trouble",
-    bring: (page) => page.waitForTimeout(500),
-  },
-  "17-why": {
-    address: "?seed=1042&paused=1",
-    async bring(page) {
-      await page.keyboard.press("w");
-      await page.getByRole("region", { name: "Why", exact: true }).waitFor();
-    },
-  },
-  "18-metrics": {
-    address: "?seed=1042&paused=1",
-    async bring(page) {
-      await page.keyboard.press("m");
-      await page.getByRole("region", { name: "Comparison" }).waitFor();
-      await killLeader(page);
-      await page.keyboard.press("Space");
-      await page.waitForTimeout(3_000);
-      await page.keyboard.press("Space");
-    },
-  },
-};
-
-/** The manual's pictures. A state without a leader names the heading to wait for. */
-const PICTURES = {
-  election: { address: "?scenario=three-brokers&seed=1042&paused=1", bring: failOver },
-  lab: STATES["05-five-in-trouble"],
-  why: {
-    address: "?scenario=three-brokers&seed=1042&paused=1",
-    async bring(page) {
-      await failOver(page);
-      await STATES["17-why"].bring(page);
-    },
-  },
-  paper: { address: "?scenario=figure-8", bring: opened },
-  workshop: {
-    address: "?workshop=up-to-date-check",
-    heading: "Up-to-date check",
-    async bring(page) {
-      await page.getByRole("textbox", { name: /^Code of / }).fill(WRONG_SOLUTION);
-      await page.keyboard.press("Control+Enter");
-      await page.getByRole("button", { name: "Open in the Lab" }).waitFor({ timeout: 120_000 });
-      await page.waitForTimeout(5_000);
-    },
-  },
-  "node-run": {
-    address: "?file=nodeRun.jsonl",
-    heading: "Violated",
-    bring: (page) => page.waitForTimeout(500),
-  },
-};
 
 const { values: flags } = readOptions(USAGE, {
   options: {
@@ -245,6 +62,8 @@ for (const [name, state] of Object.entries(PICTURES)) {
   if (`manual-${name}`.includes(flags.only))
     await shoot(name, state, { viewport: LAPTOP }, savePicture);
 }
+if ("readme-failover".includes(flags.only))
+  await shoot("failover", FAILOVER, { viewport: README }, saveAnimation);
 for (const { look, ...options } of LOOKS) {
   const name = `${look}-lectures`;
   const state = { address: "?chapter=election", heading: /\?$/, bring: () => {} };
@@ -254,12 +73,10 @@ for (const { look, ...options } of LOOKS) {
 await browser.close();
 await server.close();
 if (shotCount === 0) refuse(`No state has "${flags.only}" in its name.`, USAGE);
-const shown = join(out, "light-02-election.png");
-if (existsSync(shown)) copyFileSync(shown, join(root, "docs", "screenshot.png"));
 say(`Screenshots are in ${out}`);
 
 /** Captures a state in a new browser context, and prints any console errors. */
-async function shoot(name, { address, heading, bring }, options, save) {
+async function shoot(name, { address, heading, prepare, bring }, options, save) {
   shotCount += 1;
   const context = await browser.newContext(options);
   const page = await context.newPage();
@@ -269,25 +86,28 @@ async function shoot(name, { address, heading, bring }, options, save) {
   });
   await page.route("**/nodeRun.jsonl", (route) => route.fulfill({ body: NODE_RUN }));
   try {
+    await prepare?.(page);
     await page.goto(`http://localhost:${PORT}/${address}`);
     const sign =
       heading === undefined ? glyph(page, LEADER) : page.getByRole("heading", { name: heading });
     await sign.first().waitFor();
     if (address.includes("paused")) await opened(page);
-    await bring(page);
+    const result = await bring(page);
     // Wait for lazily loaded dialogs to render.
     await page.waitForTimeout(300);
-    await save(page, name);
+    await save(page, name, result);
   } catch (error) {
     process.exitCode = 1;
-    say(`Could not reach the state ${name}: ${error.message.split("\n")[0]}`);
+    say(`Could not capture ${name}: ${error.message.split("\n")[0]}`);
     await savePng(page, `${name}-failed`);
   }
   await context.close();
 }
 
 async function savePng(page, name) {
-  await page.screenshot({ path: join(out, `${name}.png`) });
+  const path = join(out, `${name}.png`);
+  await page.screenshot({ path });
+  if (name === "light-02-election") copyFileSync(path, join(root, "docs", "screenshot.png"));
 }
 
 /** Presses Page Down until the URL stops changing. */
@@ -307,59 +127,4 @@ async function savePicture(page, name) {
   const devTools = await page.context().newCDPSession(page);
   const { data } = await devTools.send("Page.captureScreenshot", { format: "webp", quality: 70 });
   writeFileSync(join(root, "docs", "images", `${name}.webp`), data, "base64");
-}
-
-async function failOver(page) {
-  await killLeader(page);
-  await page.getByRole("button", { name: "Dismiss" }).click();
-  await give(page, "run for 2");
-  await opened(page);
-}
-
-/** Waits until the run has reached the time at which it opens. */
-async function opened(page) {
-  const bar = page.getByRole("slider", { name: "Time", exact: true });
-  let before = null;
-  let now = await bar.getAttribute("aria-valuenow");
-  while (now !== before) {
-    await page.waitForTimeout(400);
-    before = now;
-    now = await bar.getAttribute("aria-valuenow");
-  }
-}
-
-function glyph(page, name) {
-  return page.getByRole("region", { name: "Cluster", exact: true }).getByRole("button", { name });
-}
-
-async function killLeader(page) {
-  await page.getByRole("button", { name: "Kill the leader" }).click();
-}
-
-/** Runs a command from the palette. */
-async function give(page, text) {
-  await page.keyboard.press("Control+k");
-  const palette = page.getByRole("dialog", { name: "Commands" });
-  await palette.getByRole("combobox", { name: "Command" }).fill(text);
-  await palette.getByRole("option").first().waitFor();
-  await page.keyboard.press("Enter");
-  await palette.waitFor({ state: "hidden" });
-}
-
-/** Kills the leader in one branch, and pauses a follower in the other. */
-async function makeBranches(page) {
-  const label = await glyph(page, LEADER).first().getAttribute("aria-label");
-  const follower = label.startsWith("n1") ? "n2" : "n1";
-  const bar = page.getByRole("slider", { name: "Time", exact: true });
-  const before = (Number(await bar.getAttribute("aria-valuenow")) - 1) / 1_000;
-  await killLeader(page);
-  await page.getByRole("slider", { name: "Speed" }).press("End");
-  await page.keyboard.press("Space");
-  await page.waitForTimeout(700);
-  await page.keyboard.press("Space");
-  await give(page, `Go to ${before.toFixed(3)} s`);
-  await give(page, `Pause ${follower}`);
-  await page.keyboard.press("Space");
-  await page.waitForTimeout(600);
-  await page.keyboard.press("Space");
 }
