@@ -17,7 +17,6 @@ export const STATES = {
       await give(page, "run for 1");
       await opened(page);
       await killLeader(page);
-      await page.getByRole("button", { name: "Dismiss" }).click();
       // A voter is then writing its vote to disk, while its Ready holds the response.
       const voters = glyph(page, /^n\d, follower.*term 2/);
       for (let step = 0; step < 200 && (await voters.count()) < 2; step++) {
@@ -147,17 +146,6 @@ export const STATES = {
       await page.getByRole("region", { name: "Why", exact: true }).waitFor();
     },
   },
-  "18-metrics": {
-    address: "?seed=1042&paused=1",
-    async bring(page) {
-      await page.keyboard.press("m");
-      await page.getByRole("region", { name: "Comparison" }).waitFor();
-      await killLeader(page);
-      await page.keyboard.press("Space");
-      await page.waitForTimeout(3_000);
-      await page.keyboard.press("Space");
-    },
-  },
 };
 
 /** The manual's pictures. A state without a leader names the heading to wait for. */
@@ -191,7 +179,6 @@ export const PICTURES = {
 
 async function failOver(page) {
   await killLeader(page);
-  await page.getByRole("button", { name: "Dismiss" }).click();
   await give(page, "run for 2");
   await opened(page);
 }
