@@ -55,7 +55,8 @@ const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "
 let shotCount = 0;
 for (const { look, ...options } of LOOKS) {
   for (const [name, state] of Object.entries(STATES)) {
-    if (name.includes(flags.only)) await shoot(`${look}-${name}`, state, options, savePng);
+    const shot = `${look}-${name}`;
+    if (shot.includes(flags.only)) await shoot(shot, state, options, savePng);
   }
 }
 for (const [name, state] of Object.entries(PICTURES)) {
