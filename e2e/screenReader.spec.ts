@@ -91,7 +91,10 @@ test("each result of a failover, a restart and a move is announced once", async 
   page,
 }) => {
   await cluster.open("?scenario=three-brokers&paused=1&speed=1");
-  const results = page.getByRole("list", { name: "Since the last action" }).locator("li > span");
+  const results = page
+    .getByRole("list", { name: "Since the last action" })
+    .locator("li > span:not(:empty)")
+    .or(page.getByRole("heading", { level: 1 }));
   for (const [command, last] of [
     ["Power off n2", /^n2 left three ISRs/],
     ["Restart n2", /^n2 joined three ISRs/],
@@ -113,5 +116,6 @@ test("each result of a failover, a restart and a move is announced once", async 
     for (const result of await results.allTextContents()) {
       await expect.poll(async () => (await heard()).split(result).length - 1, result).toBe(1);
     }
+    expect(await heard()).not.toContain("expires in");
   }
 });

@@ -107,7 +107,7 @@ test.each([
   ["a transaction whose producer is running", OPEN],
   [
     "the transactions of a processor",
-    "createTopic b; run 1s; startProcessor c2 orders b transactionalId=p; startProducer c3 orders; run 9s",
+    "createTopic b partitionCount=3; run 1s; startProcessor c2 orders b transactionalId=p; startProducer c3 orders; run 9s",
   ],
 ])("nothing waits in %s", (_, script) => {
   const { world, wait } = play(script);

@@ -51,3 +51,16 @@ test("reads a headline again after another action or a rewind", () => {
   expect(heard(...before, page(4, WAITING, 9)).at(-1)).toBe(again);
   expect(heard(...before, page(1, WAITING)).at(-1)).toBe(again);
 });
+
+test("reads a result that grows when it starts and when it has settled, not at every count", () => {
+  const grown = (id: number, seconds: number, nowSeconds = seconds): PageState => {
+    const sentence = headline(id, `n2 joined ${id} ISRs.`);
+    const lines = [{ id: 1 }, { id, atUs: seconds * 1e6, key: "joined", what: sentence.what }];
+    const world = { nowUs: nowSeconds * 1e6, sentence, raft: {}, timeline: { lines } };
+    return { sentence, world, playback: { mode: "live" } } as unknown as PageState;
+  };
+  expect(heard(grown(2, 1), grown(14, 1.2), grown(36, 1.4), grown(36, 1.4, 2))).toEqual([
+    "n2 joined 2 ISRs. Reason.",
+    "n2 joined 36 ISRs.",
+  ]);
+});

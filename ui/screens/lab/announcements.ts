@@ -8,7 +8,7 @@ const SETTLED_US = 500_000;
 
 /** Chooses a screen reader's text, so that it reads each headline and each result of the last action once. */
 export class Announcements {
-  /** The ids of the events and the headlines that were read since the last action. */
+  /** The ids of the events, the keys of the results and the headlines that were read since the last action. */
   readonly #heard = new Set<number | string>();
   #actionId: number | undefined;
   #nowUs = 0;
@@ -39,12 +39,18 @@ export class Announcements {
     return this.#text;
   }
 
-  #headline(sentence: SentenceView, { toast }: PageState): readonly string[] {
+  #headline(sentence: SentenceView, { toast, world }: PageState): readonly string[] {
     if (sentence === this.#sentence) return [];
     this.#sentence = sentence;
     const [what, why] = [plainText(sentence.what), plainText(sentence.why)];
-    if (this.#heard.has(sentence.eventId || what)) return [];
-    this.#heard.add(sentence.eventId).add(what);
+    // A result that has only grown is read again once it has settled.
+    const key = world?.timeline?.lines.find(({ id }) => id === sentence.eventId)?.key;
+    if (this.#heard.has(sentence.eventId || what) || (key !== undefined && this.#heard.has(key)))
+      return [];
+    this.#heard
+      .add(sentence.eventId)
+      .add(what)
+      .add(key ?? what);
     return what === toast?.text ? [] : [what, why];
   }
 
