@@ -35,9 +35,34 @@ test("a visitor watches an election, looks around, and finds it as it was", asyn
 
   await page.reload();
   await expect(newLeader).toBeVisible();
-  await expect(page).toHaveTitle(/^Three brokers/);
+  await expect(page).toHaveTitle(/^Kafka failover/);
   await page.goBack();
   await expect(page.getByRole("img", { name: "Question 1 of 4" })).toBeVisible();
+});
+
+test("a visitor's first two clicks in the Lab show a record that survives its leader", async ({
+  cluster,
+}) => {
+  const { page } = cluster;
+  await page.goto("/");
+  await page.getByRole("radio", { name: "n2", exact: true }).click();
+  await button(page, "Open the Lab").click();
+  await expect(button(page, /^orders-1, led by n2/)).toBeVisible();
+  const requests = cluster.region("Requests");
+
+  await button(page, "Send a record").click();
+  await inRealTime(requests.getByText("is on 3 running nodes")).toBeVisible();
+  await button(page, "Kill the leader").click();
+  await inRealTime(button(page, /^orders-1, led by n3/)).toBeVisible();
+  await expect(requests.getByText("acknowledged by n2, and now on 2 running nodes")).toBeVisible();
+
+  await button(page, "Send a record").click();
+  await inRealTime(cluster.requests().first()).toContainText(/orders-1 via n3.*offset 2/);
+  const read = await cluster.readBack("orders-1");
+  expect(await read.result()).toMatchObject({
+    node: "n3",
+    records: [{ key: "b" }, { key: "d" }, { key: "e" }],
+  });
 });
 
 test("a student interrupts a lesson, and solves its exercise across a reload", async ({

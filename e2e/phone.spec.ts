@@ -68,7 +68,7 @@ test("switching between selections keeps the diagram in place, with no horizonta
   }
 });
 
-test("five nodes and two clients fit, also above Metrics and a scene", async ({
+test("five nodes and two clients fit, also above a comparison and a scene", async ({
   cluster,
   page,
 }) => {
@@ -81,7 +81,7 @@ test("five nodes and two clients fit, also above Metrics and a scene", async ({
   await expect(button("Try plain Raft")).toBeInViewport({ ratio: 1 });
   const labels = page.locator(".cluster-label :is(.mark-row, button), .ring .mark-pill > rect");
   await page.keyboard.press("m");
-  await expect(button("Reset baseline")).toBeVisible();
+  await expect(cluster.region("Comparison")).toBeVisible();
   await expect(button("Send a record")).toBeInViewport({ ratio: 1 });
   await expect.poll(() => labels.evaluateAll(overlapping)).toEqual([]);
   await cluster.runCommand("Show the Log scene");
@@ -142,13 +142,14 @@ test("the smallest Ready still names what it persists", async ({ cluster }) => {
 
 test("the client's line is a sentence that fits", async ({ cluster, page }) => {
   await cluster.open("?scenario=three-brokers&paused=1");
-  const line = cluster.region("Requests").getByText(/^n2 created topic/);
+  const line = cluster.region("Requests").getByText(/^n\d returned/);
   for (const topic of ["users", "x".repeat(249)]) {
     await cluster.createTopic({ topic, partitions: 1, replicationFactor: 1, minInsyncReplicas: 1 });
-    await expect(line).toHaveText(`n2 created topic ${topic}.`);
+    await (await cluster.readBack(`${topic}-0`)).result();
+    await expect(line).toContainText(`returned no records from ${topic}-0.`);
     await expect(line).toBeInViewport({ ratio: 1 });
     expect((await line.boundingBox())!.height).toBeLessThanOrEqual(44);
-    await expect(page.getByRole("button", { name: /^Why\? Create/ })).toBeInViewport({ ratio: 1 });
+    await expect(page.getByRole("button", { name: /^Why\? Read/ })).toBeInViewport({ ratio: 1 });
   }
 });
 

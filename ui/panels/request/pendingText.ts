@@ -57,5 +57,7 @@ export function awaitedText(
     .flatMap(({ cells }) => cells)
     .find(({ index, state }) => index === entry.index && state === "committed");
   if (committed === undefined) return `waits for entry ${entry.index} to commit`;
-  return `${committed.term === entry.term ? "committed" : "overwritten"}, but the client was never told`;
+  return committed.term === entry.term
+    ? "committed, but the client was never told"
+    : "can no longer be committed";
 }

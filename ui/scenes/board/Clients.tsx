@@ -1,9 +1,8 @@
-import type { GroupView, RequestView, WorldView } from "@chronik/core/view";
+import type { GroupView, WorldView } from "@chronik/core/view";
 import { memo } from "react";
 import type { ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { usePage, useView } from "../../pageContext.ts";
-import { awaitedText } from "../../panels/request/pendingText.ts";
 import { hasFailed } from "../../panels/request/requestRows.ts";
 import type { RequestRow } from "../../panels/request/requestRows.ts";
 import { OriginalText, useOutcomeText, useRequestRows } from "../../panels/request/Requests.tsx";
@@ -11,17 +10,19 @@ import { requestTitle } from "../../panels/request/requestText.ts";
 import { useTab } from "../../screens/lab/tools/tabs.ts";
 import { countText } from "../../shared/countText.ts";
 import { useList } from "../../shared/hooks/useList.ts";
+import { clientLine, recordOf, shownRequest } from "./clientLine.ts";
 import { Choice } from "./marks.tsx";
 import { SentTile } from "./PartitionColumn.tsx";
 
-/** The interactive client and its newest request. The earlier requests are listed only for screen readers. */
+/** The interactive client and one of its requests. The others are listed only for screen readers. */
 export const ProducerRow = memo(function ProducerRow(): ReactNode {
-  const [newest, ...earlier] = useRequestRows();
+  const rows = useRequestRows();
+  const requests = rows.map(({ request }) => request);
+  const shown = useView(({ world }) => shownRequest(world, requests));
   // The Clients tab is the list of requests while it is open.
   const isList = useTab() !== "clients";
-  const kind = newest?.request.kind ?? "produce";
   // An error name or an admin command may cover the acknowledged records, instead of being cut off.
-  const isLong = newest !== undefined && (kind !== "produce" || hasFailed(newest.request));
+  const isLong = shown !== undefined && (shown.kind !== "produce" || hasFailed(shown));
   return (
     <section
       className={isLong ? "board-producer is-long" : "board-producer"}
@@ -36,21 +37,22 @@ export const ProducerRow = memo(function ProducerRow(): ReactNode {
       >
         Client c1
       </Choice>
-      {newest === undefined ? null : (
-        <>
-          <ul>
-            <li>
-              <Newest {...newest} />
-            </li>
-            {(isList ? earlier : []).map((row) => (
+      {rows.length === 0 ? null : (
+        <ul>
+          {rows.map((row) =>
+            row.request === shown ? (
+              <li key="shown">
+                <RequestLine {...row} />
+              </li>
+            ) : isList ? (
               <li key={row.request.id} className="hidden-text">
                 <RequestText {...row} />
               </li>
-            ))}
-          </ul>
-          <WhyButton subject={`request:${newest.request.id}`} fact={requestTitle(newest.request)} />
-        </>
+            ) : null,
+          )}
+        </ul>
       )}
+      {shown && <WhyButton subject={`request:${shown.id}`} fact={requestTitle(shown)} />}
     </section>
   );
 });
@@ -83,16 +85,12 @@ const RequestText = memo(function RequestText({
   );
 });
 
-function Newest(row: RequestRow): ReactNode {
+function RequestLine(row: RequestRow): ReactNode {
   const { request } = row;
   const { dispatch } = usePage();
-  const record = useView(({ world }) => world?.sent.find(({ id }) => id === request.operation));
-  const wait = useView((state) =>
-    request.state === "waiting" ? awaitedText(state, request, record?.key) : null,
-  );
+  const record = useView(({ world }) => recordOf(world, request));
+  const line = useView((state) => clientLine(state, request));
   const isBad = record?.isLost === true || hasFailed(request);
-  const outcome = record?.isLost ? `lost, though ${record.state}` : (wait ?? outcomeOf(request));
-  const line = record === undefined ? request.sentence : outcome;
   return (
     <Choice
       of={`request:${request.id}`}
@@ -113,16 +111,10 @@ function Newest(row: RequestRow): ReactNode {
         <span className={isBad ? "request-line tone-bad" : "request-line"} title={line}>
           {line}
         </span>
-        {request.acks === null ? null : <code>acks={request.acks}</code>}
+        {request.acks === null || request.acks === "all" ? null : <code>acks={request.acks}</code>}
       </span>
     </Choice>
   );
-}
-
-/** Completes a sentence whose subject is the record's tile. */
-function outcomeOf({ state, acks, to, errorName, text }: RequestView): string {
-  if (state === "ok") return acks === "0" ? `sent to ${to}` : `acknowledged by ${to}`;
-  return errorName === null ? text : `failed with ${errorName}`;
 }
 
 /** A row per consumer group and transactional id. */
