@@ -211,9 +211,9 @@ export class Runner {
   }
 
   /** Takes over the state that neither the URL nor the worker has kept. */
-  #restore({ recordDraft, baseline, closedCaption, report, comparison }: PageState): void {
+  #restore({ recordDraft, closedCaption, report, comparison }: PageState): void {
     const { store } = this.#host;
-    store.change({ recordDraft, baseline, closedCaption });
+    store.change({ recordDraft, closedCaption });
     // A report describes the test's run, and not a branch that the user has added.
     if (report !== "playing") store.change({ report });
     if (comparison !== null) this.player.compare(comparison.name);
@@ -312,8 +312,6 @@ export class Runner {
     const isIdle = this.#port.idle();
     this.lifecycle.send({ type: "frame", isIdle });
     this.selector.focusFirst(opening, world);
-    // Metrics counts from the time at which the run opens, not from a view on the way there.
-    if (this.#host.store.pending().baseline !== null) this.#host.store.change({ baseline: world });
     if (!isIdle) return;
     this.selector.checkGroup(opening.run);
     this.selector.check();
