@@ -5,7 +5,7 @@ import { isInLab, showsRun } from "../../ui/route.ts";
 import type { Route } from "../../ui/route.ts";
 import { describeAction } from "../app/describeAction.ts";
 import { runState } from "../app/initialState.ts";
-import { describeNotice, toast } from "../app/notices.ts";
+import { actionToast, describeNotice } from "../app/notices.ts";
 import type { Toast } from "../app/notices.ts";
 import { noteProgress, showTheme } from "../app/settings.ts";
 import type { PageStore } from "../app/store.ts";
@@ -303,7 +303,10 @@ export class Runner {
     if (run.left !== null) return;
     const shown = frame.notice
       ? describeNotice(frame.notice)
-      : !run.lesson && before && frame.branch && undoToast(before, frame.branch, world);
+      : !run.lesson &&
+        before &&
+        frame.branch &&
+        undoToast(before, frame.branch, world, store.pending());
     if (shown && "text" in shown) this.#host.showToast(shown);
     else if (shown) store.change({ problem: shown });
   }
@@ -331,14 +334,19 @@ export class Runner {
   }
 }
 
-function undoToast(before: BranchFrame, after: BranchFrame, world: WorldView): Toast | null {
+function undoToast(
+  before: BranchFrame,
+  after: BranchFrame,
+  world: WorldView,
+  state: PageState,
+): Toast | null {
   const { actions } = after.run;
   const action = actions.at(-1);
   const isAdded = after.name === before.name && actions.length === before.run.actions.length + 1;
   // In Manual mode, every step is an action, and the board has its own Undo.
   if (action === undefined || !isAdded || world.raft.followed?.isManual) return null;
   const text = describeAction(action, world, world.raft.followed?.isPlain);
-  return text === null ? null : toast(text, "", true);
+  return text === null ? null : actionToast(text, state);
 }
 
 /** A command adds actions to a branch or removes them, but never does both. */
