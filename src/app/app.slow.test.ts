@@ -30,14 +30,14 @@ openTabForEachTest();
 
 describe("opening the page", () => {
   test("shows a running cluster, selects its leader and puts the seed in the URL", async () => {
-    await start("");
+    await start("?scenario=three-brokers");
     const { world, selectedNode, selectedPartition, playback, scenario } = app.store.getState();
     expect(world?.summary.leader).not.toBeNull();
     expect(selectedNode).toBe(world?.summary.leader);
     expect(selectedPartition).toBe("orders-0");
     expect(playback).toMatchObject({ mode: "live", speed: 1 / 4 });
     expect(scenario).toMatchObject({ title: "Three brokers", seed: 1042 });
-    expect(tab.url).toBe("https://example.org/play/?seed=1042");
+    expect(tab.url).toBe("https://example.org/play/?scenario=three-brokers&seed=1042");
   });
 
   test("reports an invalid link and opens the default scenario", async () => {
@@ -98,7 +98,7 @@ test("the link and trace hash are updated only after an action has taken effect"
 });
 
 test("an action in the past forks the run, shows a toast and can be undone", async () => {
-  await start("");
+  await start("?seed=1042");
   frame();
   app.dispatch({ kind: "seek", atUs: 2_000_000 });
   frame();
@@ -129,7 +129,7 @@ test("an action at the end of the run shows a toast and can be undone", async ()
 });
 
 test("the undo toast disappears on the next action", async () => {
-  await start("");
+  await start("?seed=1042");
   frame();
   app.dispatch({ kind: "seek", atUs: 2_000_000 });
   frame();

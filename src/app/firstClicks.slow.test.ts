@@ -49,6 +49,11 @@ test("Open the Lab opens three acknowledged records, playing and with no action 
   expect(state().playback).toMatchObject({ mode: "live", speed: 1 / 4 });
 });
 
+test("the bare URL opens the same scenario for a returning visitor", async () => {
+  await start("");
+  expect(search()).toBe("?scenario=failover&seed=1042");
+});
+
 describe("Send a record", () => {
   test.each([1042, 0, 1])("aims at a partition of the Raft leader with seed %i", async (seed) => {
     await start(`?scenario=failover&seed=${seed}&paused=1`);

@@ -7,6 +7,7 @@ import {
   lessonAddress,
   workshopAddress,
 } from "../../ui/screens/learn/lessonAddress.ts";
+import { LAB_SCENARIO } from "../../ui/screens/lab/labScenario.ts";
 import { parseClassList, parsePaper } from "../lessons/lessonLink.ts";
 import { findLesson } from "../lessons/lessons.ts";
 import type { OpenRun } from "../run/openRun.ts";
@@ -46,8 +47,10 @@ export function parseRoute(address: string, home: "lesson" | "lab"): PageRequest
   const hasNoRun = hash === "" && !hasLostRun;
   // A shared run names its release, but the user's own actions in a lesson do not.
   const hasOwnActions = hash.startsWith("#run=") && !query.has("release");
-  const isIntroduction = hasNoRun && String(query) === "" && home === "lesson";
-  if (isIntroduction || (query.has("lesson") && (hasNoRun || hasOwnActions)))
+  const isBare = hasNoRun && String(query) === "";
+  if (isBare && home === "lab")
+    return { kind: "openAddress", search: withParameter(search, "scenario", LAB_SCENARIO), hash };
+  if (isBare || (query.has("lesson") && (hasNoRun || hasOwnActions)))
     return { kind: "openLesson", search, hash };
   if (hasNoRun && query.has("lessons")) return parseIndex(query);
   return { kind: "openAddress", search, hash };
