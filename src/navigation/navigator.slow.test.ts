@@ -49,6 +49,8 @@ test("the index pauses a run, and Back resumes it", async () => {
 
 test("a reload during playback keeps the actions and the time", async () => {
   await start("");
+  // The time is stored twice per real second, so the bound below needs an exact speed.
+  app.dispatch({ kind: "setAutoSlow", on: false });
   app.dispatch(KILL);
   frames(2);
   await expect.poll(() => tab.url).toContain("#run=");
