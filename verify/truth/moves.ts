@@ -211,6 +211,10 @@ export const RARE_SITUATIONS: Readonly<Record<string, (driver: Driver) => void>>
   "a cut link": script("setLink n2 n3 isCut=true"),
   "a link that is cut both ways": script("setLink n2 n3 isCut=true bothWays=true"),
   "a large failover": script("createTopic many partitionCount=9\nrun 2s\nkill n3"),
+  "a failover of two partitions": script("createTopic some partitionCount=6\nrun 2s\nkill n3"),
+  "two nodes that leave different ISRs": script(
+    "addNode\nrun 2s\naddNode\nrun 2s\ncreateTopic many partitionCount=5 minInsyncReplicas=1\nrun 2s\ncut n4 n5",
+  ),
   "a lossy link": script("setLink n2 n3 lossPercent=5"),
   "a lossy network": script("setNetwork latencyMinUs=5000 latencyMaxUs=9000 lossPercent=1"),
   "a breakpoint": script("holdStage n3 advance on"),

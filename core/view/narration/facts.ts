@@ -37,7 +37,7 @@ export function factualSentence(scene: Scene): Sentences {
       what: say`${nameNoun(leader ?? "")} is the Raft leader in ${leaderTerm(scene)}.`,
       why: say`The last index is ${lastIndex}, and the commit index is ${commit}.`,
       subject: "leader",
-      isRoutine: true,
+      rank: "routine",
     }
   );
 }

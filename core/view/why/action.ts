@@ -75,7 +75,7 @@ const REQUESTS: Partial<Record<MetadataCommand["kind"], readonly string[]>> = {
 };
 
 /** The action that requested an applied command. Null if an external client or a broker did. */
-export function requestFor(now: Past, applied: EventOf<"commandApplied">): Finding | null {
+export function askedFor(now: Past, applied: EventOf<"commandApplied">): Taken | null {
   const [past, { command }] = [now.before(applied), applied.event];
   const isRequest = (action: Action): boolean => {
     const asked = action.kind === "admin" ? action.command : action;
@@ -85,7 +85,13 @@ export function requestFor(now: Past, applied: EventOf<"commandApplied">): Findi
   };
   const taken = past.last("actionTaken", ({ event }) => isRequest(event.action));
   const done = lastCommand(past, (one) => one.kind === command.kind && agree(one, command));
-  if (taken === null || taken.id < (done?.id ?? 0)) return null;
+  return taken !== null && taken.id > (done?.id ?? 0) ? taken : null;
+}
+
+/** That action as a clause. */
+export function requestFor(now: Past, applied: EventOf<"commandApplied">): Finding | null {
+  const [past, taken] = [now.before(applied), askedFor(now, applied)];
+  if (taken === null) return null;
   const controller = committedEntry(now, applied.event.index)?.node;
   return shown(
     deed(past, taken, "c1"),

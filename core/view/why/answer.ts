@@ -112,17 +112,24 @@ const NAMED_FAULTS_MAX = 3;
 const DEED_WORDS_MAX = 20;
 
 /** Like `blamed`, for several nodes. If there are faults, the clause is about the nodes that the named ones affect. */
-export function blamedAll(
+export const blamedAll = (
   nodes: readonly number[],
   faultOf: (node: number) => Maybe<Fault>,
   clause: (nodes: RichText) => Finding,
+): Finding => blamedEach(nodes, faultOf, (some) => clause(nodeList(some)));
+
+/** Like `blamedAll`, for any items. */
+export function blamedEach<Item>(
+  items: readonly Item[],
+  faultOf: (item: Item) => Maybe<Fault>,
+  clause: (items: readonly Item[]) => Finding,
 ): Finding {
-  const hits = nodes.flatMap((node) => {
-    const fault = faultOf(node);
-    return fault ? { node, fault } : [];
+  const hits = items.flatMap((item) => {
+    const fault = faultOf(item);
+    return fault ? { item, fault } : [];
   });
-  if (hits.length === 0) return clause(nodeList(nodes));
-  const about = (some: typeof hits): Finding => clause(nodeList(some.map(({ node }) => node)));
+  if (hits.length === 0) return clause(items);
+  const about = (some: typeof hits): Finding => clause(some.map(({ item }) => item));
   const groups = [...groupBy(hits, ({ fault }) => fault.event).values()];
   const deedsOf = (some: typeof hits): RichText => deedList(some.map(({ fault }) => fault));
   const choices = groups.slice(0, NAMED_FAULTS_MAX).map((_, at) => groups.slice(0, at + 1).flat());

@@ -32,7 +32,7 @@ import { fenceOf } from "./fence.ts";
 import { explainRole, followingOf } from "./node.ts";
 import { findPartition, type Partition } from "./partition.ts";
 import type { Past } from "./past.ts";
-import { reachableVoters, reachesMajority } from "./silence.ts";
+import { reachableVoters, reachesMajority, separation } from "./silence.ts";
 
 /** Explains the leader of the highest term, or why no node leads. */
 export function explainLeadership(past: Past): Answer {
@@ -54,6 +54,18 @@ export function explainQuorum(past: Past, node: number): Answer {
   const title =
     lacking.length === 0 ? `Why does ${name} have a quorum?` : `Why can ${name} not reach ${goal}?`;
   return answer("quorum", title, quorumOf(past, node));
+}
+
+/** Explains why no node can reach a majority. */
+export function explainSplit(past: Past): Answer {
+  const reach = (node: number): number => reachableVoters(past, node).length;
+  const running = past.nodes.filter((node) => past.faultOn(node, "down", "paused") === null);
+  const [best = 1] = running.sort((a, b) => reach(b) - reach(a));
+  const voters = past.voters(best);
+  return answer("quorum", "Why can no node reach a majority?", [
+    separation(past, voters.all, "The voters"),
+    tell`At best, a node is left with ${voters.shareOf(reachableVoters(past, best))}`,
+  ]);
 }
 
 /** Explains what has to happen before the cluster is at rest again. */
@@ -88,11 +100,13 @@ export function explainWaiting(past: Past): Answer {
   const unaware = peers.filter(
     (one) => !ahead.includes(one) && followingOf(past, one)?.event.term !== leader.event.term,
   );
-  const wait =
+  const wait: Maybe<Reasons> =
     ahead.length > 0
-      ? tell`It is waiting for an election, because ${nodeList(ahead)} ${isAre(ahead)} in a later term than the leader`
+      ? [
+          tell`It is waiting for an election, because ${nodeList(ahead)} ${isAre(ahead)} in a later term than the leader`,
+        ]
       : unaware.length > 0
-        ? tell`${nodeList(unaware)} ${isAre(unaware)} waiting for a message from the leader, ${n}`
+        ? [tell`${nodeList(unaware)} ${isAre(unaware)} waiting for a message from the leader, ${n}`]
         : past.group === 0 && controllerWait(past, node);
   const reached =
     unreachableVoters(past, node).length === 0
@@ -100,10 +114,16 @@ export function explainWaiting(past: Past): Answer {
       : past.voters(node).shareOf([node, ...peers]);
   const calm = tell`No election is needed, because ${n} leads ${term} and can reach ${reached}`;
   const won = electionStep(leader, say`It still leads.`);
-  return answer("waiting", title, wait ? [wait, ahead.length === 0 && calm] : [calm], won, quorum);
+  return answer(
+    "waiting",
+    title,
+    wait ? [wait[0], wait[1] ?? (ahead.length === 0 && calm)] : [calm],
+    won,
+    quorum,
+  );
 }
 
-function controllerWait(past: Past, controller: number): Maybe<Finding> {
+function controllerWait(past: Past, controller: number): Maybe<Reasons> {
   const names = new Set(past.all("isrChanged").map(({ event }) => partitionNoun(event).text));
   // Every partition costs a pass over the history, and a few show which brokers are affected.
   const partitions = [...names]
@@ -125,10 +145,20 @@ function controllerWait(past: Past, controller: number): Maybe<Finding> {
       partitions.some((one) => one.replicas.includes(node) && !isInIsr(node, one)),
   );
   const timeout = duration(past.world.options.brokerSessionTimeoutUs);
-  return leaving.length > 0
-    ? tell`The controller waits ${timeout} for a heartbeat from ${nodeList(leaving)} before it changes partition leaders and ISRs`
-    : joining.length > 0 &&
-        tell`${nodeList(joining)} must catch up with the partition leaders to rejoin the ISRs`;
+  if (leaving.length > 0)
+    return [
+      blamedAll(
+        leaving,
+        (node) => past.obstacle(controller, node),
+        (all) => tell`The controller cannot reach ${all}`,
+      ),
+      tell`It waits ${timeout} for a heartbeat before it changes partition leaders and ISRs`,
+    ];
+  return (
+    joining.length > 0 && [
+      tell`${nodeList(joining)} must catch up with the partition leaders to rejoin the ISRs`,
+    ]
+  );
 }
 
 const unreachableVoters = (past: Past, node: number): readonly number[] =>

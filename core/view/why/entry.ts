@@ -223,6 +223,16 @@ export function entryName({ event }: Proposal): Noun {
   return isRecord ? { ...noun, text: `record ${command.names[0]}` } : noun;
 }
 
+/** The members of the majority with which a leader committed an entry. */
+export function holdersOf(
+  now: Past,
+  commit: EventOf<"committed">,
+  index: number,
+): readonly number[] {
+  const past = now.before(commit);
+  return majorityFor(past, replicationOf(past, commit.node, past.term(commit.node), index)).holders;
+}
+
 export function commitCause(now: Past, proposal: Proposal, commit: EventOf<"committed">): Reasons {
   const [leader, past, name] = [commit.node, now.before(commit), entryName(proposal)];
   const [n, term] = [nodeNoun(leader), Math.max(past.term(leader), proposal.event.term)];

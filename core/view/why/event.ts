@@ -10,14 +10,17 @@ import { actionIn, deed, lastCommand, remedy } from "./action.ts";
 import {
   type Answer,
   answer,
+  blamed,
   type Finding,
   opening,
-  shown,
   quoted,
   type Reasons,
   tell,
 } from "./answer.ts";
 import { explainCampaign, explainDefeat } from "./campaign.ts";
+import { rebalanceCause, transactionCause, triggerOf } from "./clients.ts";
+import { withDelay } from "./delay.ts";
+import { questionOf } from "./question.ts";
 import { explainWaiting } from "./cluster.ts";
 import { explainCommand } from "./metadata/command.ts";
 import { arrow, hasStep, type Maybe, step } from "./diagram.ts";
@@ -142,12 +145,19 @@ const ANSWERS: Answers = {
     const isNew = asked !== null && asked.id > (past.lastOn(one.node, "snapshotTaken")?.id ?? 0);
     return explainRecorded(now, one, views, isNew && deed(past, asked, nodeName(one.node)));
   },
-  groupAssigned(now, one, views) {
-    const began = now
-      .before(one)
-      .last("groupRebalanceBegan", ({ event }) => event.groupId === one.event.groupId);
-    const cause = began && explainRecorded(now, began, views);
-    return explainRecorded(now, one, views, cause && shown(cause.reasons[0], cause));
+  groupAssigned: explainGroup,
+  groupRebalanceBegan: explainGroup,
+  groupEpochBumped: explainGroup,
+  groupEmptied: explainGroup,
+  transactionChanged: (now, one, views) =>
+    explainRecorded(now, one, views, transactionCause(now, one)),
+  clientMuted(now, one, views) {
+    const [n, isDisk] = [nodeNoun(one.node), one.event.waitsFor === "disk"];
+    const fault = isDisk && now.before(one).faultOn(one.node, "fullDisk", "slowDisk");
+    const cause = isDisk
+      ? tell`${n}'s disk could not keep up`
+      : tell`The client's earlier requests were still waiting`;
+    return explainRecorded(now, one, views, blamed(cause, fault));
   },
   requestSent(now, { event }) {
     const request = requestOf(now.world.history.requests, event.request);
@@ -170,16 +180,11 @@ const ANSWERS: Answers = {
   snapshotSendFailed: explainRecorded,
   messagePassedCut: explainRecorded,
   clientDropped: explainRecorded,
-  clientMuted: explainRecorded,
   clientUnmuted: explainRecorded,
   recordsExpired: explainRecorded,
   segmentsDeleted: explainRecorded,
   segmentsCompacted: explainRecorded,
-  transactionChanged: explainRecorded,
-  groupRebalanceBegan: explainRecorded,
   groupGenerationFormed: explainRecorded,
-  groupEmptied: explainRecorded,
-  groupEpochBumped: explainRecorded,
   groupConverted: explainRecorded,
   memberReconciled: explainRecorded,
   offsetsCommitted: explainRecorded,
@@ -213,8 +218,23 @@ const ANSWERS: Answers = {
 export const isEventKind = (kind: string): kind is Kind => Object.hasOwn(ANSWERS, kind);
 
 /** Null if the cause has not been recorded. `views` are the sentences of the run's latest events. */
-export const explainEvent = (now: Past, one: CausedEvent, views: Views): Answer | null =>
-  ANSWERS[one.event.kind](now, one as never, views);
+export function explainEvent(now: Past, one: CausedEvent, views: Views): Answer | null {
+  const found = ANSWERS[one.event.kind](now, one as never, views);
+  return found && withDelay(now, one, found);
+}
+
+function explainGroup(
+  now: Past,
+  one: EventOf<"groupAssigned" | "groupRebalanceBegan" | "groupEpochBumped" | "groupEmptied">,
+  views: Views,
+): Answer | null {
+  const trigger = triggerOf(now, one.id, one.event.groupId);
+  const found = explainRecorded(now, one, views, trigger && rebalanceCause(now, trigger));
+  const view = views.find(({ id }) => id === one.id);
+  // The first clause of a trigger's own reason is that cause.
+  const rule = view && ownReasons(view)[trigger === one ? 1 : 0];
+  return found && trigger ? { ...found, reasons: [found.reasons[0], rule] } : found;
+}
 
 /** Explains the request that an event is a part of. */
 function explainServed(now: Past, one: CausedEvent, views: Views): Answer | null {
@@ -239,7 +259,13 @@ function explainRecorded(
   const marks = [taken && deed(now, taken, lane), arrow(one.turn.message)];
   const last = step(one, view.what, view.why, { lane, tone: view.tone });
   const own = ownReasons(view);
-  return answer("event", plainText(view.what), cause ? [opening(cause), own[0]] : own, marks, last);
+  return answer(
+    "event",
+    questionOf(one) ?? plainText(view.what),
+    cause ? [opening(cause), own[0]] : own,
+    marks,
+    last,
+  );
 }
 
 /** The first two clauses of an event's own reason. */

@@ -19,7 +19,8 @@ import {
 } from "./answer.ts";
 import { isCampaign } from "./ballot.ts";
 import { explainDefeat } from "./campaign.ts";
-import { explainLeadership, explainQuorum, explainWaiting } from "./cluster.ts";
+import { explainLeadership, explainQuorum, explainSplit, explainWaiting } from "./cluster.ts";
+import { explainCrashedClient } from "./clients.ts";
 import { explainDelivery } from "./delivery.ts";
 import { diagramOf } from "./diagram.ts";
 import { crashOrigins } from "./disk.ts";
@@ -101,7 +102,7 @@ const EDITED: Reasons = [
 
 const OF_METADATA = "metadata:";
 const OF_RAFT =
-  /^(leader$|waiting$|(node|role|term|action|campaign|quorum|progress|ready|entry|survival|election|message|delivery|last):)/;
+  /^(leader$|waiting$|majority$|(node|role|term|action|campaign|quorum|progress|ready|entry|survival|election|message|delivery|last):)/;
 
 /** Partitions and requests depend on the metadata group, whichever group is followed. */
 function groupOf(ref: string, causes: CauseLog, followed: number): number {
@@ -159,6 +160,7 @@ const numbered = (resolve: (past: Past, number: number) => Answer | null): Resol
 const RESOLVERS: Readonly<Record<string, Resolver>> = {
   leader: (past, name) => (name === "" ? explainLeadership(past) : null),
   waiting: (past, name) => (name === "" ? explainWaiting(past) : null),
+  majority: (past, name) => (name === "" ? explainSplit(past) : null),
   node: about(nodeOf, explainNode),
   role: about(nodeOf, explainRole),
   term: about(nodeOf, explainTerm),
@@ -193,11 +195,24 @@ const RESOLVERS: Readonly<Record<string, Resolver>> = {
   },
   group: (past, name, detail, events) => {
     // A reference omits the colons of a group's name.
-    const began = past.last(
-      "groupRebalanceBegan",
-      ({ event }) => event.groupId.replaceAll(":", "") === name,
+    const began = past
+      .events("groupRebalanceBegan", "groupEpochBumped")
+      .findLast(({ event }) => "groupId" in event && event.groupId.replaceAll(":", "") === name);
+    if (began === undefined || detail !== "") return null;
+    return (
+      explainCrashedClient(past, "group", name, began.id) ?? answerToEvent(past, began.id, events)
     );
-    return began && detail === "" ? answerToEvent(past, began.id, events) : null;
+  },
+  transaction: (past, name, detail, events) => {
+    const changed = past.last(
+      "transactionChanged",
+      ({ event }) => event.transactionalId.replaceAll(":", "") === name,
+    );
+    if (changed === null || detail !== "") return null;
+    return (
+      explainCrashedClient(past, "transactionalId", name, changed.id) ??
+      answerToEvent(past, changed.id, events)
+    );
   },
   move: about(findPartition, explainMove),
   partition: about(findPartition, explainPartition),

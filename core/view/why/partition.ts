@@ -1,3 +1,4 @@
+import { majorityOf } from "../../metadata/majority.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
 import { newestMetadata, NO_METADATA } from "../cluster/appliedMetadata.ts";
@@ -39,7 +40,14 @@ import type { Fault } from "./faults.ts";
 import { fenceCause, fenceOf, type Traced } from "./fence.ts";
 import { fetches, isAbout, knownLeader } from "./fetch.ts";
 import { type EventOf, isKind, isRaft, type Past, raftMessage } from "./past.ts";
-import { blameSince, type Expectation, findSilence, silenceMarks, skewedClock } from "./silence.ts";
+import {
+  blameSince,
+  type Expectation,
+  findSilence,
+  separation,
+  silenceMarks,
+  skewedClock,
+} from "./silence.ts";
 
 type Applied = EventOf<"commandApplied">;
 
@@ -148,6 +156,17 @@ export function explainPartition(past: Past, partition: Partition): Answer {
   const [led, isr] = [leaderChanges.at(-1), isrChanges.at(-1)?.change.to];
   const leader = led?.change.to ?? 0;
   const down = past.faultOn(leader, "down");
+  const halted = (node: number): Fault | null => past.faultOn(node, "down", "paused");
+  if (group !== 0 && !partition.isMoving && !hasQuorum(past, replicas))
+    return answer("offline", `Why does ${name} have no majority?`, [
+      separation(past, replicas, "Its replicas"),
+      tell`Its Raft group needs ${majorityOf(replicas.length)} of its ${replicas.length} replicas to commit a record`,
+    ]);
+  if (group === 0 && down !== null && isr?.every(halted))
+    return answer("offline", `Why is ${name} offline?`, [
+      blamedAll(isr, halted, (all) => tell`${all} cannot lead it`),
+      tell`Any replica outside the ISR could lack acknowledged records`,
+    ]);
   if (down !== null)
     return answer("offline", `Why does ${name} have no running leader?`, [
       blamed(tell`Its leader is down`, down, say`${nodeNoun(leader)} was the partition leader.`),
@@ -169,6 +188,13 @@ export function explainPartition(past: Past, partition: Partition): Answer {
     ? forgotten(`Why does ${name} have this leader?`)
     : explainLeaderChange(past, partition, led);
 }
+
+const hasQuorum = (past: Past, replicas: readonly number[]): boolean =>
+  replicas.some(
+    (node) =>
+      replicas.filter((peer) => !past.obstacle(node, node) && !past.obstacle(node, peer)).length >=
+      majorityOf(replicas.length),
+  );
 
 /** Explains why a replica is in the ISR, or why it left. */
 export function explainReplica(past: Past, partition: Partition, node: number): Answer {
@@ -227,7 +253,8 @@ export function explainIsrChange(
     title("join"),
     [
       tell`${n}'s fetch showed the partition leader ${leader} that it had caught up${comeback(past.before(proposal), partition, nodes[0]!, proposal.node)}`,
-      tell`${leader} then proposed the larger ISR, which was committed as ${entryNoun(applied.event.index)}`,
+      relapse(past, partition, last, nodes[0]!) ??
+        tell`${leader} then proposed the larger ISR, which was committed as ${entryNoun(applied.event.index)}`,
     ],
     step(
       proposal,
@@ -237,6 +264,23 @@ export function explainIsrChange(
     arrow(proposal.turn.message),
     committed,
   );
+}
+
+/** The fault because of which a replica had left the ISR, if that fault outlasts its return. */
+function relapse(
+  past: Past,
+  partition: Partition,
+  { applied }: Change<"isrChanged">,
+  node: number,
+): Finding | null {
+  const left = partition.isrChanges.findLast(
+    (one) => one.applied.id < applied.id && one.change.from.includes(node),
+  );
+  const fault = left && leaveCause(past, partition, left, node)[0].fault;
+  const lasts = past.faults.all.some(
+    (one) => one.event === fault?.event && one.toUs > applied.atUs,
+  );
+  return lasts ? blamed(tell`${nodeNoun(node)} had fallen behind`, fault) : null;
 }
 
 /** Completes a clause with " after you restarted n1", or with the reassignment that added the replica. */
@@ -262,8 +306,21 @@ function comeback(past: Past, partition: Partition, node: number, peer: number):
 
 /** Explains why a partition's ISR lacks replicas. */
 export function explainIsr(past: Past, partition: Partition): Answer {
-  const { name, minIsr, replicas, isrChanges } = partition;
-  const size = isrChanges.at(-1)?.change.to.length ?? replicas.length;
+  const { name, minIsr, replicas, isrChanges, leaderChanges } = partition;
+  const isr = isrChanges.at(-1)?.change.to ?? replicas;
+  const [size, leader] = [isr.length, leaderChanges.at(-1)?.change.to ?? 0];
+  const obstacle = (node: number): Fault | null => past.obstacle(leader, node);
+  if (
+    size >= minIsr &&
+    partition.group === 0 &&
+    leader > 0 &&
+    !obstacle(leader) &&
+    isr.some(obstacle)
+  )
+    return answer("waiting", `Why does ${name} wait for a follower?`, [
+      blamedAll(isr, obstacle, (all) => tell`${all} cannot fetch from ${nodeNoun(leader)}`),
+      tell`The partition leader removes a replica that lags for ${duration(past.world.options.replicaLagTimeMaxUs)}`,
+    ]);
   if (size >= replicas.length) return explainPartition(past, partition);
   return size < minIsr
     ? answer("belowMinIsr", `Why is ${name} below min ISR?`, shrunkIsr(past, partition))
@@ -315,7 +372,7 @@ export function absence(
   return shown(cause, removals);
 }
 
-function leaveCause(
+export function leaveCause(
   now: Past,
   partition: Partition,
   left: Change<"isrChanged">,
@@ -498,7 +555,16 @@ function appointment(
     to === 0 || unclean
       ? reason
       : tell`${atStart(entryNoun(index))} made ${n} the partition leader: ${reason}`;
-  return fence ? [fenceCause(past, fence, from), made] : [reason];
+  const others = partition.replicas.filter((node) => to === 0 && node !== from);
+  const obstacle = (node: number): Fault | null => past.obstacle(proposal.node, node);
+  const unable =
+    others.length > 0 &&
+    others.every(obstacle) &&
+    shown(
+      blamedAll(others, obstacle, (all) => tell`${all} could not take over`),
+      reason,
+    );
+  return fence ? [fenceCause(past, fence, from), unable || made] : [reason];
 }
 
 /** Only a followed Raft group emits events, so a partition's election is read from its messages. */

@@ -201,6 +201,19 @@ export function explainResponse(
       tell`The retry had the same ${past.isPlain ? "serial" : "sequence"} number as the original, which ${nodeNoun(node)} had already applied`,
       tell`Every replica of a Raft group applies the same entries, so each one skips a retry`,
     ]);
+  // A transaction's record is appended in a later turn than its request's, once the coordinator knows its partition.
+  if (
+    !record &&
+    event.kind === "produceAnswered" &&
+    error === null &&
+    event.acks === -1 &&
+    event.waitedFor === "replicas" &&
+    now.keeps("records", atUs)
+  )
+    return answer("acknowledged", title("the record"), [
+      stated(one, tell`Every in-sync replica had reported offset ${event.baseOffset} on disk`, []),
+      tell`acks=all waits for every in-sync replica`,
+    ]);
   if (!record) return untraced(now, title("the record"));
   if (request.outcome.kind === "sent") return explainRequest(past, request);
   const cause = record.responded(past, error) ?? [errorCause(past, error ?? "")];

@@ -1,6 +1,6 @@
 import type { Delivery, Turn } from "../../sim/index.ts";
 import { nodeList, nodeName, type RichText } from "../narration/richText.ts";
-import { blamedAll, duration, type Finding, shown, tell } from "./answer.ts";
+import { blamedAll, blamedEach, duration, type Finding, shown, tell } from "./answer.ts";
 import { arrow, type Marks, span } from "./diagram.ts";
 import type { Fault, NodeFaultKind } from "./faults.ts";
 import { decisionOn, type Handled, isRaft, type Past } from "./past.ts";
@@ -59,6 +59,18 @@ export const reachableVoters = (past: Past, node: number): readonly number[] =>
 
 export const reachesMajority = (past: Past, node: number): boolean =>
   past.voters(node).isMajority(reachableVoters(past, node));
+
+/** The faults that keep some of these nodes from each other. */
+export function separation(past: Past, nodes: readonly number[], subject: string): Finding {
+  const obstacles = nodes.flatMap((node) =>
+    nodes.flatMap((peer) => past.obstacle(node, peer) ?? []),
+  );
+  return blamedEach(
+    obstacles.sort((a, b) => a.event.id - b.event.id),
+    (fault) => fault,
+    () => tell`${subject} cannot all reach each other`,
+  );
+}
 
 /** A timer can expire although every message arrives, if the two clocks run at different rates. */
 export const skewedClock = (past: Past, waiting: number, sender: number): Fault | null =>

@@ -9,6 +9,8 @@ interface Slots {
   readonly L: number[];
   /** A number. */
   readonly D: number;
+  /** A count, which is spelled out if it is small. */
+  readonly C: number;
   /** A time, as the page writes it. */
   readonly T: string;
   /** A word, such as a record's key or a partition's name. */
@@ -16,6 +18,8 @@ interface Slots {
   /** "entry 5" or "record a". */
   readonly E: string;
 }
+
+const COUNTS = "one two three four five six seven eight nine".split(" ");
 
 const SLOTS: { readonly [Name in keyof Slots]: readonly [RegExp, (text: string) => Slots[Name]] } =
   {
@@ -25,6 +29,12 @@ const SLOTS: { readonly [Name in keyof Slots]: readonly [RegExp, (text: string) 
       (text) => text.match(/\d+/g)!.map(Number),
     ],
     D: [/\b(\d+)/, Number],
+    C: [
+      new RegExp(
+        `\\b(\\d+|${COUNTS.map((word) => `[${word[0]}${word[0]!.toUpperCase()}]${word.slice(1)}`).join("|")})\\b`,
+      ),
+      (text) => COUNTS.indexOf(text.toLowerCase()) + 1 || Number(text),
+    ],
     T: [/(\d+\.\d+\ss)/, String],
     W: [/\b([\w-]+)(?![\w-])/, String],
     E: [/\b((?:[Ee]ntry|[Rr]ecord) \w+)\b/, String],

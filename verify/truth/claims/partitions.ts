@@ -1,12 +1,12 @@
 /** Partitions, their leaders and ISRs, moves, topics, and the clients' requests. */
+import { groupBy } from "../../../core/base/groupBy.ts";
 import type { Index } from "../../../core/base/ids.ts";
 import { decodeCommand } from "../../../core/metadata/index.ts";
 import type { MetadataCommand, PartitionMetadata } from "../../../core/metadata/index.ts";
 import type { RequestRecord } from "../../../core/sim/client/history.ts";
-import { spelled } from "../../../core/view/narration/richText.ts";
 import { ErrorCode } from "../../../core/wire/index.ts";
 import { ANY_NODE, areSame, has, nameOf } from "../ground.ts";
-import type { Ground } from "../ground.ts";
+import type { EventOf, Ground } from "../ground.ts";
 import { record, state } from "./claim.ts";
 import type { Claim, Verdict } from "./claim.ts";
 
@@ -27,6 +27,50 @@ const isrChanged = (g: Ground, name: string | null, n: number, isJoining: boolea
       // A broker that has just joined knows no earlier ISR.
       (one.from.length === 0 || has(one.from, n) !== isJoining),
   );
+
+const isUsers = ({ topic }: { readonly topic: string }): boolean => !topic.startsWith("__");
+
+/** The changes that commands of these kinds have made to the user's partitions since the last action, by partition. */
+function changesSinceAction<Kind extends "isrChanged" | "partitionLeaderChanged">(
+  { anyTime: g }: Ground,
+  kind: Kind,
+  commands: readonly MetadataCommand["kind"][],
+): EventOf<Kind>["event"][][] {
+  const sinceId = g.find(ANY_NODE, "actionTaken", ({ fault }) => fault === undefined).at(-1)!.id;
+  const applications = g.find(ANY_NODE, "commandApplied");
+  let newest = 0;
+  // Every node applies a command, but only the first one's change is news.
+  const firsts = applications.flatMap(({ id, node, atUs, event: { index, command } }, at) => {
+    const isFirst = index > newest;
+    newest = Math.max(newest, index);
+    if (!isFirst || id < sinceId || !commands.includes(command.kind)) return [];
+    const endId = applications[at + 1]?.id ?? Infinity;
+    return g.find(node, kind).filter((one) => one.atUs === atUs && id < one.id && one.id < endId);
+  });
+  const changes = firsts.map(({ event }) => event).filter(isUsers);
+  return [...groupBy(changes, nameOf).values()];
+}
+
+/** The partitions that have last changed from one leader to another since the last action. */
+const failovers = (g: Ground): string[] =>
+  changesSinceAction(g, "partitionLeaderChanged", ["setPartitionLeader", "reportPartitionLeader"])
+    .map((changes) => changes.at(-1)!)
+    .filter(({ from, to }) => from !== to && from > 0 && to > 0)
+    .map(nameOf);
+
+/** For each ISR that nodes have last joined, or left, since the last action: those nodes. */
+const isrChanges = (g: Ground, isJoining: boolean): number[][] =>
+  changesSinceAction(g, "isrChanged", ["updateIsr"])
+    .map((changes) =>
+      g.nodes.filter((n) => {
+        const last = changes.findLast(({ from, to }) => has(from, n) !== has(to, n));
+        return last !== undefined && has(last.to, n) === isJoining;
+      }),
+    )
+    .filter((nodes) => nodes.length > 0);
+
+const haveSameNames = (some: readonly string[], others: readonly string[]): boolean =>
+  some.toSorted().join() === others.toSorted().join();
 
 /** As in Kafka, the replicas that a move is adding do not count. A Raft group's lagging voter does. */
 const isShort = ({ isr, replicas, addingReplicas }: PartitionMetadata): boolean =>
@@ -80,31 +124,19 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
     ),
   ),
 
-  record("^<D> partitions have new leaders", (g, count) => {
-    const sinceId = g.anyTime.find(ANY_NODE, "actionTaken").at(-1)!.id;
-    const changes = g.anyTime
-      .find(ANY_NODE, "partitionLeaderChanged", ({ from, to }) => from !== to && from > 0 && to > 0)
-      .filter(({ id }) => id > sinceId);
-    return new Set(changes.map(({ event }) => nameOf(event))).size >= count;
-  }),
+  record("^<C> partitions have new leaders", (g, count) => failovers(g).length === count),
+  record("^<W> and <W> have new leaders", (g, ...names) => haveSameNames(failovers(g), names)),
 
   // ISRs.
   record("<N> join(?:ed)? the ISR of <W>", (g, n, name) => isrChanged(g, name, n, true)),
   record("<N> (?:left|leave) the ISR of <W>", (g, n, name) => isrChanged(g, name, n, false)),
-  record("^<L> <W> \\w+ ISRs", (g, nodes, verb) =>
-    nodes.every((n) => isrChanged(g, null, n, verb === "joined")),
-  ),
-  state("^<L> <W> <W> ISRs", (g, nodes, verb, count) => {
-    const changed = g
-      .find(ANY_NODE, "commandApplied")
-      .flatMap(({ event: { command } }) =>
-        command.kind === "updateIsr" &&
-        nodes.every((n) => has(command.isr, n) === (verb === "joined"))
-          ? nameOf(command)
-          : [],
-      );
-    // An earlier action may have caused some of these changes.
-    return [...new Set(changed)].some((_, at) => spelled(at + 1) === count);
+  record("^<L> <W> <C> ISRs\\.", (g, nodes, verb, count) => {
+    const changes = isrChanges(g, verb === "joined");
+    return changes.length === count && changes.every((one) => areSame(one, nodes));
+  }),
+  record("^<L> <W> <C> ISRs in total", (g, nodes, verb, count) => {
+    const changes = isrChanges(g, verb === "joined");
+    return changes.length === count && areSame([...new Set(changes.flat())], nodes);
   }),
   state("^Why is <N> in the ISR of <W>", (g, n, name) =>
     g.inPartition(name, ({ isr }) => has(isr, n)),

@@ -1,4 +1,5 @@
 import type { NodeId } from "../../../base/index.ts";
+import type { EpochReason, RebalanceReason } from "../../../broker/groups/groupEvent.ts";
 import { errorName } from "../../../wire/index.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { draft } from "./eventDraft.ts";
@@ -18,7 +19,7 @@ export function groupEventView(
         2,
         "plain",
         say`Group ${event.groupId} is rebalancing.`,
-        say`${REASONS[event.reason]}; the coordinator, ${nodeNoun(node)}, waits for all members to rejoin.`,
+        say`${GROUP_REASONS[event.reason]}; the coordinator, ${nodeNoun(node)}, waits for all members to rejoin.`,
       );
     case "groupGenerationFormed":
       return draft(
@@ -38,8 +39,8 @@ export function groupEventView(
       return draft(
         2,
         "plain",
-        say`Group ${event.groupId} is in epoch ${event.groupEpoch}.`,
-        say`${REASONS[event.reason]}; the coordinator, ${nodeNoun(node)}, moves only the partitions that must change owner.`,
+        say`Group ${event.groupId} has a new assignment, in epoch ${event.groupEpoch}.`,
+        say`${GROUP_REASONS[event.reason]}; the coordinator, ${nodeNoun(node)}, moves only the partitions that must change owner.`,
       );
     case "memberReconciled":
       return event.revoking.length === 0
@@ -111,7 +112,7 @@ function committed(
       );
 }
 
-const REASONS = {
+export const GROUP_REASONS: Readonly<Record<EpochReason | RebalanceReason, string>> = {
   memberJoined: "A consumer joined",
   memberRejoined: "A consumer rejoined",
   memberLeft: "A consumer left",
@@ -122,4 +123,4 @@ const REASONS = {
   subscriptionChanged: "A subscription changed",
   topicsChanged: "A subscribed topic changed",
   requested: "A rebalance was requested",
-} as const;
+};

@@ -36,7 +36,9 @@ export function foldsOf(command: MetadataCommand, context: EventContext): readon
       if ("unclean" in command && command.unclean)
         return [fold(partition, "have leaders from outside the ISR")];
       if (before === command.leader)
-        return [fold(partition, "keep their leaders", say`${leader} still leads ${partition}.`)];
+        return [
+          fold(partition, "have their leaders back", say`${leader} leads ${partition} again.`),
+        ];
       return before === NO_NODE
         ? [fold(partition, "are online", say`${partition} is online, led by ${leader}.`)]
         : [fold(partition, "have new leaders", say`${partition} has a new leader: ${leader}.`)];

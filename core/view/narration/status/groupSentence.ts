@@ -39,7 +39,7 @@ export function groupSentence(
     return !isManual || (node?.process === "running" && !node.isDiskFull);
   });
   const outcome = { scene, step, decisions, deeds: deedsOf(decisions) };
-  const state = (): Sentences =>
+  const state = (scene: Scene): Sentences =>
     ruleBroken(scene) ??
     (isManual ? null : harmSentence(scene)) ??
     (step.isSending ? recordWaiting(scene) : null) ??
@@ -66,7 +66,7 @@ export function groupSentence(
     },
   ]);
   const lost = lostByReceiver(step, group);
-  const { isRoutine: _, isHarm: __, ...sentences } = summary ?? state();
+  const { rank: _, ...sentences } = summary ?? state(scene);
   return {
     eventId: summary === null ? 0 : step.startId,
     ...sentences,

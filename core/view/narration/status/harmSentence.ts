@@ -38,7 +38,7 @@ export function harmSentence(scene: Scene): Sentences | null {
     splitApart(scene) ??
     takesNoWrites(scene, userPartitions(scene)) ??
     recordStranded(scene);
-  return harm && { ...harm, isHarm: true };
+  return harm && { ...harm, rank: "harm" };
 }
 
 export const userPartitions = ({ partitions }: Scene): PartitionView[] =>
@@ -99,13 +99,12 @@ function splitApart(scene: Scene): Sentences | null {
   const active = all.filter(isActive);
   if (votersOf(scene).length === 0 || active.some((node) => formMajority(scene, reach(node))))
     return null;
-  const [best] = active.toSorted((a, b) => reach(b).length - reach(a).length);
   return {
     what: say`No node can reach a majority, so nothing can be committed.`,
     why: isJoint(scene)
       ? say`${JOINT_RULE}`
       : say`${majorityText(configurationOf(scene), "nodes")} are needed.`,
-    subject: `quorum:${best!.name}`,
+    subject: "majority",
   };
 }
 

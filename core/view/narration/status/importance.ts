@@ -6,6 +6,8 @@ import type { EventView } from "../../model/event.ts";
 
 /** How much an event matters to the user, least first. */
 export const RANKS = [
+  // A state that is no news.
+  "routine",
   // A change to an internal topic, which is no result.
   "internal",
   // A success whose change has a more telling result, or the failure of an earlier action's request.
@@ -23,7 +25,10 @@ export const RANKS = [
   // The outcome of what the user asked for.
   "outcome",
   "duplicate",
-  // Harm that lasts.
+  // A state in which something is still under way.
+  "pending",
+  // Harm that lasts: a state, and a loss.
+  "harm",
   "disaster",
 ] as const;
 

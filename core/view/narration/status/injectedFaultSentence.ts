@@ -2,8 +2,8 @@ import { isLinkCut } from "../../../base/links.ts";
 import { READY_STAGE_TITLES } from "../../../broker/io.ts";
 import type { ReadyStage } from "../../../broker/io.ts";
 import { flightLabel } from "../flightLabel.ts";
-import { milliseconds, nameNoun, say, seconds } from "../richText.ts";
-import { nodesOf } from "./sceneWords.ts";
+import { milliseconds, nameNoun, nodeName, say, seconds } from "../richText.ts";
+import { names, nodesOf } from "./sceneWords.ts";
 import type { Scene, Sentences, Wording } from "./sentence.ts";
 import type { LinkView } from "../../model/network.ts";
 import type { NodeView } from "../../model/node.ts";
@@ -59,7 +59,10 @@ const nodeOrClient = (name: string) => (name.startsWith("n") ? nameNoun(name) : 
 
 /** Describes a link that is down, lossy or slow. */
 export function faultyLink(scene: Scene): Sentences | null {
-  const link = scene.links.find(({ isCut }) => isCut) ?? scene.links[0];
+  const { links, action } = scene;
+  const isLast = ({ from, to }: LinkView): boolean =>
+    action?.kind === "setLink" && from === nodeName(action.from) && to === nodeName(action.to);
+  const link = links.find(isLast) ?? links.find(({ isCut }) => isCut) ?? links[0];
   if (link === undefined) return null;
   return { ...linkFault(scene, link), subject: `action:setLink:${link.from}>${link.to}` };
 }
@@ -100,6 +103,25 @@ export function lossyNetwork({ network }: Scene): Sentences | null {
     why: say`Nodes resend as needed, but losing too many heartbeats in a row triggers an election.`,
     subject: "action:setNetwork",
   };
+}
+
+/** Describes the disks that are full, or else those that are slow. */
+export function faultyDisk(scene: Scene): Sentences | null {
+  for (const fault of ["full", "slow"] as const) {
+    const nodes = nodesOf(scene).filter(
+      ({ name, process }) => process === "running" && scene.diskFaults[name]?.[fault],
+    );
+    if (nodes[0] === undefined) continue;
+    return {
+      what:
+        nodes.length === 1
+          ? say`${names(nodes)}'s disk is ${fault}.`
+          : say`The disks of ${names(nodes)} are ${fault}.`,
+      why: say`A node confirms an entry or a record only once it is on its disk.`,
+      subject: `action:diskFault:${nodes[0].name}`,
+    };
+  }
+  return null;
 }
 
 export function skewedClock(scene: Scene): Sentences | null {

@@ -56,12 +56,14 @@ function folded(changes: readonly Change[]): Result[] {
     const what = last.fold?.sentence(line.map(({ fold }) => fold!)) ?? view.what;
     const isOneEvent = line[0].id === last.id || last.rank === "record";
     const why = isOneEvent ? view.why : say`The last change: ${view.what}`;
-    return { ...last, view: { ...view, what, why } };
+    // The first partition is the one that the sentence names first.
+    const { subject = view.subject } = line[0].view;
+    return { ...last, view: { ...view, what, why, ...(subject && { subject }) } };
   });
 }
 
 /** The greater, the more the event matters to the user. */
-export const weightOf = ({ rank }: News): number => RANKS.indexOf(rank);
+export const weightOf = ({ rank }: Pick<News, "rank">): number => RANKS.indexOf(rank);
 
 /** Sorts the most important event last. */
 export function byImportance<One extends News>(news: readonly One[]): One[] {

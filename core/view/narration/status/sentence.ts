@@ -1,3 +1,4 @@
+import type { Action } from "../../../sim/actions/actions.ts";
 import type { DiskView } from "../../model/disk.ts";
 import type { SentenceView } from "../../model/event.ts";
 import type { RaftView } from "../../model/raft.ts";
@@ -5,7 +6,8 @@ import type { RequestView } from "../../model/request.ts";
 import type { RichText } from "../../model/text.ts";
 import type { WorldView } from "../../model/world.ts";
 import type { Configuration } from "../majority.ts";
-import { mainNews } from "./results.ts";
+import type { Rank } from "./importance.ts";
+import { mainNews, weightOf } from "./results.ts";
 import type { News } from "./results.ts";
 import type { Step } from "./step.ts";
 
@@ -35,6 +37,9 @@ export type Scene = Pick<
 > & {
   readonly raft?: Pick<RaftView, "checkQuorum" | "withheldIndex" | "followed" | "joint"> &
     Partial<Pick<RaftView, "reads">>;
+  readonly wait?: WorldView["wait"];
+  /** The user's last action. */
+  readonly action?: Action | null;
   readonly sent?: WorldView["sent"];
   readonly heartbeatUs: number;
   /** The configuration that a node has applied or, for 0, the last leader's. */
@@ -52,19 +57,17 @@ export interface Sentences {
   /** The fact that "Why?" asks about. */
   readonly subject: string;
   readonly eventId?: number;
-  /** Set for harm that lasts, which matters more than any result but a loss. */
-  readonly isHarm?: true;
-  /** Set for a state that matters less than any result of the last action. */
-  readonly isRoutine?: true;
+  /** A state yields to a result of a higher rank and, unless it is harm, to recent news. Default: "pending". */
+  readonly rank?: Rank;
 }
 
 /** A headline whose caller knows its fact. */
 export type Wording = Pick<Sentences, "what" | "why">;
 
 /**
- * The status sentence of a run whose timers are running. Harm that lasts comes first, then the outcome of what the
- * user asked for, and then the last link of the chain that the action started. Once nothing has happened for a while,
- * only a result stays, and only while the state is routine.
+ * The status sentence of a run whose timers are running. Harm that lasts comes first, and then a timer that holds
+ * up the cluster. Otherwise it is the outcome of what the user asked for, or the last link of the chain that the action
+ * started. Once nothing has happened for a while, only a result stays, and only if it outranks the state.
  */
 export function sentenceView(
   scene: Scene,
@@ -75,13 +78,17 @@ export function sentenceView(
   const recent = recentNews(scene, step);
   // The state tells more about a record that is still on its way.
   const main = mainNews([...recent, ...step.results.filter(({ rank }) => rank !== "record")]);
-  const { isHarm, isRoutine, ...state } = stateSentence(scene);
+  const { rank = "pending", ...state } = stateSentence({ ...scene, action: step.asked.action });
+  if (scene.wait && rank !== "harm" && main?.rank !== "disaster") {
+    const { what, why, subject } = scene.wait;
+    return { eventId: 0, what, why, subject };
+  }
   const isShown =
     main !== undefined &&
     (main.rank === "disaster" ||
-      (!isHarm &&
+      (rank !== "harm" &&
         (waitingProduce(scene)?.sentAtUs ?? -1) < main.atUs &&
-        (isRoutine || recent.some(({ id }) => id === main.id))));
+        (weightOf(main) > weightOf({ rank }) || recent.some(({ id }) => id === main.id))));
   return isShown ? { eventId: main.id, ...(describe(main) ?? state) } : { eventId: 0, ...state };
 }
 

@@ -12,7 +12,7 @@ export function standaloneSentence(scene: Scene): Sentences | null {
       what: say`${n} runs alone, without Raft.`,
       why: say`There is no election or quorum: a write is committed once it is on its disk.`,
       subject: `role:${node.name}`,
-      isRoutine: true,
+      rank: "routine",
     };
   }
   return {

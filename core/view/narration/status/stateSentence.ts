@@ -1,10 +1,13 @@
+import type { Action } from "../../../sim/actions/actions.ts";
 import {
   atBreakpoint,
   heldMessage,
   lossyNetwork,
   skewedClock,
+  faultyDisk,
   faultyLink,
 } from "./injectedFaultSentence.ts";
+import type { Rank } from "./importance.ts";
 import { standaloneSentence } from "./standaloneSentence.ts";
 import {
   decisiveEntry,
@@ -63,7 +66,7 @@ export function stateSentence(scene: Scene): Sentences {
     const sentences = kind(scene);
     if (sentences !== null) return sentences;
   }
-  return { ...quiet(scene), subject: "leader", isRoutine: true };
+  return { ...quiet(scene), subject: "leader", rank: "routine" };
 }
 
 const KINDS: readonly Kind[] = [
@@ -80,27 +83,44 @@ const KINDS: readonly Kind[] = [
   atBreakpoint,
   heldMessage,
   repairWaiting,
-  campaignsAlone,
+  ranked("raftLeader", campaignsAlone),
   // Only internal topics are left.
-  routine((scene) => takesNoWrites(scene, Object.values(scene.partitions))),
+  ranked("replicas", (scene) => takesNoWrites(scene, Object.values(scene.partitions))),
   routine(aboutEntry(entryWaiting)),
   (scene) => (scene.raft?.followed ? null : recordWaiting(scene)),
-  staleLeader,
-  ...[stranded, nodesUnavailable, faultyLink, lossyNetwork].map(routine),
+  ranked("raftLeader", staleLeader),
+  routine(stranded),
   catchingUp,
   moving,
   rebalancing,
+  ...[lastFault, nodesUnavailable, faultyLink, lossyNetwork, faultyDisk].map(routine),
   ...[underReplicated, skewedClock, traffic].map(routine),
 ];
 
 type Kind = (scene: Scene) => Sentences | null;
 
-function routine(kind: Kind): Kind {
+function ranked(rank: Rank, kind: Kind): Kind {
   return (scene) => {
     const sentences = kind(scene);
-    return sentences && { ...sentences, isRoutine: true };
+    return sentences && { ...sentences, rank };
   };
 }
+
+function routine(kind: Kind): Kind {
+  return ranked("routine", kind);
+}
+
+/** Describes the fault that the user has just injected, rather than an older one. */
+function lastFault(scene: Scene): Sentences | null {
+  return LASTING_FAULTS[scene.action?.kind ?? "heal"]?.(scene) ?? null;
+}
+
+const LASTING_FAULTS: Partial<Record<Action["kind"], Kind>> = {
+  diskFault: faultyDisk,
+  setLink: faultyLink,
+  setNetwork: lossyNetwork,
+  skewClock: skewedClock,
+};
 
 /** Adds the fact to a sentence about the leader's newest entry. */
 function aboutEntry(kind: (scene: Scene) => Wording | null): Kind {

@@ -30,14 +30,14 @@ export class Step {
   isSetup = false;
   /** The action in words. Null during the setup, and for a read-only action. */
   action: { readonly atUs: number; readonly what: RichText; readonly tone: Tone } | null = null;
-  #asked: Asked = { action: null, isFault: false, transactionalIds: new Set() };
+  asked: Asked = { action: null, isFault: false, transactionalIds: new Set() };
   #results = new Results();
   /** Oldest first, and keyed so that an event replaces the one that it outdates. */
   readonly #news = new Map<string | number, News>();
 
   /** Whether the action sends a record. */
   get isSending(): boolean {
-    return isSending(this.#asked);
+    return isSending(this.asked);
   }
 
   get news(): readonly News[] {
@@ -59,9 +59,9 @@ export class Step {
     this.startId = id;
     this.isSetup = context.setupActions.has(action);
     const { sentence, tone, fault } = actionOf(taken, context);
-    const transactionalIds = new Set(this.#asked.transactionalIds);
+    const transactionalIds = new Set(this.asked.transactionalIds);
     if (action.kind === "startTransactionalProducer") transactionalIds.add(action.transactionalId);
-    this.#asked = { action, isFault: fault !== undefined, transactionalIds };
+    this.asked = { action, isFault: fault !== undefined, transactionalIds };
     this.action = this.isSetup || sentence === null ? null : { atUs, what: sentence, tone };
     this.#results = new Results();
     this.#news.clear();
@@ -72,7 +72,7 @@ export class Step {
     if (this.isSending && !this.isSetup) noteRecordStep(one, view, context, this.#results);
     if (view === null) return;
     const state = stateChangedBy(one);
-    const news = { ...one, view, rank: rankOf(one, view, this.#asked) };
+    const news = { ...one, view, rank: rankOf(one, view, this.asked) };
     if (!this.isSetup) this.#noteResult(news, state, context);
     const key = (view.drama === "loss" ? null : state) ?? one.id;
     this.#news.delete(key);

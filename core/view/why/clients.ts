@@ -1,0 +1,138 @@
+import type { Action, CausedEvent } from "../../sim/index.ts";
+import { clientName } from "../cluster/eventContext.ts";
+import { GROUP_REASONS } from "../narration/events/groupEventView.ts";
+import { nodeName, nodeNoun, say } from "../narration/richText.ts";
+import { deed } from "./action.ts";
+import { type Answer, answer, type Finding, opening, stated, tell } from "./answer.ts";
+import type { Maybe } from "./diagram.ts";
+import { type EventOf, isKind, type Past } from "./past.ts";
+
+type Taken = EventOf<"actionTaken">;
+type Change = EventOf<"transactionChanged">;
+type Trigger = EventOf<"groupRebalanceBegan" | "groupEpochBumped">;
+
+/** The change of membership behind a group's state as of an event. */
+export const triggerOf = (past: Past, eventId: number, groupId: string): Trigger | null =>
+  (past.events("groupRebalanceBegan", "groupEpochBumped") as Trigger[]).findLast(
+    ({ id, event }) => id <= eventId && event.groupId === groupId,
+  ) ?? null;
+
+/** The event that decided a transaction's outcome; null if the change is from before that. */
+export function decisionOf(past: Past, { id, event }: Change): Change | null {
+  if (event.state === "Empty" || event.state === "Ongoing") return null;
+  const decisions = past.all(
+    "transactionChanged",
+    (one) => one.id <= id && one.event.transactionalId === event.transactionalId,
+  );
+  const sinceId = decisions.findLast((one) => one.event.state === "Ongoing")?.id ?? 0;
+  return decisions.find((one) => one.id > sinceId && one.event.state.startsWith("Prepare")) ?? null;
+}
+
+/** The action that started a client, as of another action on that client. */
+function startOf(past: Past, { id, event: { action } }: Taken): Action | undefined {
+  const isStart = (one: Action): boolean =>
+    one.kind.startsWith("start") &&
+    "client" in one &&
+    "client" in action &&
+    one.client === action.client;
+  return past.last("actionTaken", (one) => one.id <= id && isStart(one.event.action))?.event.action;
+}
+
+const CAUSES: Readonly<Record<string, (action: Action) => boolean>> = {
+  memberJoined: ({ kind }) => kind === "startConsumer" || kind === "startProcessor",
+  memberLeft: (one) => one.kind === "stopClient" && !one.crash,
+  sessionEnded: (one) => (one.kind === "stopClient" && one.crash) || one.kind === "expireMember",
+  requested: ({ kind }) => kind === "rebalance",
+  init: ({ kind }) => kind === "startTransactionalProducer",
+  fence: ({ kind }) => kind === "startTransactionalProducer",
+  add: ({ kind }) => kind === "produceInTransaction" || kind === "sendOffsetsToTransaction",
+  end: (one) =>
+    one.kind === "commitTransaction" ||
+    one.kind === "abortTransaction" ||
+    (one.kind === "stopClient" && !one.crash),
+  timeout: (one) => one.kind === "stopClient" && one.crash,
+};
+
+/** The user's action that led to a change of a group or a transaction, or null. */
+export function clientAction(past: Past, change: Trigger | Change): Taken | null {
+  const causeOf = ({ event }: Trigger | Change): string =>
+    event.kind === "transactionChanged" ? event.cause : event.reason;
+  const { event } = change;
+  const isOwn = (taken: Taken): boolean => {
+    const { action } = taken.event;
+    if (event.kind === "transactionChanged")
+      return Reflect.get(startOf(past, taken) ?? {}, "transactionalId") === event.transactionalId;
+    if ("client" in action) return event.memberId.startsWith(`${clientName(action.client!)}-`);
+    return "group" in action && action.group === event.groupId;
+  };
+  const taken = past
+    .before(change)
+    .last(
+      "actionTaken",
+      (one) => CAUSES[causeOf(change)]?.(one.event.action) === true && isOwn(one),
+    );
+  const subjectOf = (one: Trigger | Change): string =>
+    isKind(one, "transactionChanged") ? one.event.transactionalId : one.event.memberId;
+  // An action leads to only one such change.
+  const isSpent = (past.before(change).events(event.kind) as (Trigger | Change)[]).some(
+    (one) =>
+      one.id > (taken?.id ?? 0) &&
+      causeOf(one) === causeOf(change) &&
+      subjectOf(one) === subjectOf(change),
+  );
+  return isSpent ? null : taken;
+}
+
+const done = (past: Past, taken: Taken | null, { node }: CausedEvent): Maybe<Finding> =>
+  taken && deed(past, taken, nodeName(node));
+
+const because = (clause: Finding, cause: Maybe<Finding>): Finding =>
+  cause ? tell`${clause}, because ${cause}` : clause;
+
+/** Why a group began to rebalance. */
+export function rebalanceCause(past: Past, trigger: Trigger): Finding {
+  const why = say`${nodeNoun(trigger.node)} coordinates the group.`;
+  const reason = stated(trigger, tell`${GROUP_REASONS[trigger.event.reason]}`, why);
+  return because(reason, done(past, clientAction(past, trigger), trigger));
+}
+
+/** Why a transaction, or its producer's epoch, changed. */
+export function transactionCause(past: Past, change: Change): Maybe<Finding> {
+  const decided = decisionOf(past, change) ?? change;
+  const [cause, n] = [done(past, clientAction(past, decided), decided), nodeNoun(decided.node)];
+  const what = (clause: Finding): Finding =>
+    stated(decided, clause, say`${n} coordinates the transaction.`);
+  switch (decided.event.cause) {
+    case "timeout":
+      return because(what(tell`The transaction stayed open for longer than its timeout`), cause);
+    case "fence":
+      return because(what(tell`A new producer took over its id and fenced the old one`), cause);
+    case "end":
+      return tell`${cause ? opening(cause) : "Its producer ended it"}, and ${what(tell`${n} replicated that decision`)}`;
+    default:
+      return cause && opening(cause);
+  }
+}
+
+/** Explains a group's or a transaction's wait for a client that has crashed. Null unless one has since `sinceId`. */
+export function explainCrashedClient(
+  past: Past,
+  field: "group" | "transactionalId",
+  name: string,
+  sinceId: number,
+): Answer | null {
+  const crash = past.last(
+    "actionTaken",
+    (one) =>
+      one.id > sinceId &&
+      CAUSES["timeout"]!(one.event.action) &&
+      // A reference omits the colons of a name.
+      String(Reflect.get(startOf(past, one) ?? {}, field)).replaceAll(":", "") === name,
+  );
+  if (crash?.event.action.kind !== "stopClient") return null;
+  const client = clientName(crash.event.action.client);
+  return answer("waiting", `Why does the coordinator wait for ${client}?`, [
+    because(tell`${client} has gone silent`, deed(past, crash, client)),
+    tell`A coordinator learns of a crash only from a timeout`,
+  ]);
+}

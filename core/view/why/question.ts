@@ -1,0 +1,42 @@
+import type { CausedEvent } from "../../sim/index.ts";
+import { nodeName, partitionNoun } from "../narration/richText.ts";
+
+/** The question about an event that records its own cause. Null for one that is never the headline. */
+export function questionOf({ node, event }: CausedEvent): string | null {
+  const n = nodeName(node);
+  switch (event.kind) {
+    case "clientMuted":
+      return `Why did ${n} stop reading from ${event.clientId || "a client"}?`;
+    case "clientDropped":
+      return `Why did ${n} close a connection?`;
+    case "groupRebalanceBegan":
+    case "groupAssigned":
+    case "groupEpochBumped":
+      return `Why did group ${event.groupId} start a rebalance?`;
+    case "groupEmptied":
+      return `Why did group ${event.groupId} become empty?`;
+    case "groupConverted":
+      return `What happened to group ${event.groupId}?`;
+    case "transactionChanged":
+      if (event.state === "Empty") return `Why did ${event.transactionalId} get a new epoch?`;
+      return `Why is transaction ${event.transactionalId} ${
+        event.state === "Ongoing"
+          ? "open"
+          : event.state.endsWith("Commit")
+            ? "committed"
+            : "aborted"
+      }?`;
+    case "recordsExpired":
+      return `Why did the records in ${partitionNoun(event).text} expire?`;
+    case "snapshotTaken":
+      return `Why did ${n} take a snapshot?`;
+    case "diskSpaceReturned":
+      return `Why could ${n} write again?`;
+    case "bitFlipped":
+      return `What happened to ${n}'s disk?`;
+    case "messagePassedCut":
+      return "Why did the message pass the cut?";
+    default:
+      return null;
+  }
+}
