@@ -202,6 +202,14 @@ const holdFlights =
     for (const flight of moving().slice(0, count)) driver.actOn("holdMessage", flight);
   };
 
+const TRANSACTION = [
+  "startTransactionalProducer c2 t timeoutMs=5000",
+  "run 3s",
+  "beginTransaction c2",
+  "produceInTransaction c2 orders 0 key=a value=1",
+  "run 1s",
+].join("\n");
+
 /**
  * What random runs seldom do, or seldom leave alone for long enough. n1 is the leader of three nodes. `clearFaults`
  * has no effect here, but makes the headline describe the state instead of an earlier action's result.
@@ -237,5 +245,17 @@ export const RARE_SITUATIONS: Readonly<Record<string, (driver: Driver) => void>>
   "a lost replica": script("kill n3\nrun 5s\nskewClock n2 percent=99"),
   "a replica that catches up": script("kill n3\nrun 5s\nrestart n3\nrun 1ms\nclearFaults"),
   "a restarted leader": script("admin reassign orders-0 2,3\nrun 1s\nkill n2\nrestart n2"),
+  "a slow disk": script("diskFault n3 slow on"),
+  "a split network": script("cut n1\ncut n2"),
+  "a Raft partition without a majority": script(
+    "createTopic pair replicationFactor=2 replicationMode=raft\nrun 4s\nkill n2",
+  ),
+  "a power cut that ends": script("createTopic many partitionCount=3\nrun 2s\npowerCut\npowerOn"),
+  "partitions that come back": script(
+    "createTopic single partitionCount=6 replicationFactor=1 minInsyncReplicas=1\nrun 2s\nkill n3\nrun 4s\nrestart n3",
+  ),
+  "a commit that waits for a failover": script(`${TRANSACTION}\nkill n3\ncommitTransaction c2`),
+  "a transaction that times out": script(`${TRANSACTION}\nstopClient c2 crash`),
+  "a consumer that joins": script("startConsumer c2 orders group=g"),
   "a steady producer": (driver) => startProducer(driver, driver.anyNode()),
 };

@@ -145,6 +145,7 @@ function* flawsOf({ text, asked }: Shown): Generator<string> {
   if (asked === undefined) return;
   const { title, fact, answer } = asked.answer;
   if (fact === "unknown" || fact === "forgotten") yield "no answer";
+  if (asked.isHeadline && !title.endsWith("?")) yield "no question";
   if (!isBrief(plainText(answer))) yield "too long";
   // A sentence that counts nodes does not name them.
   const kinds = SUBJECTS.slice(/ (?:followers|logs)\b/.test(asked.sentence) ? 1 : 0);

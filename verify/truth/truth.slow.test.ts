@@ -51,7 +51,7 @@ test("flags false sentences about a calm cluster", () => {
     "n1 is the Raft leader in term 1; n2 is down.",
     "n1 is the Raft leader in term 1; n2 is unreachable.",
     "n1 is the Raft leader in term 1; n2 is paused.",
-    "n1 is the Raft leader in term 1; 2 partitions are under-replicated.",
+    "n1 is the Raft leader in term 1; two partitions are under-replicated.",
     "Entry 5 is not yet committed.",
     "There is no Raft leader.",
     "No node is running.",
@@ -60,6 +60,9 @@ test("flags false sentences about a calm cluster", () => {
     "n2's clock runs at 200% speed.",
     "With n2 down, n1 must be the third.",
     "n2 left the ISR of orders-0.",
+    "n2 and n3 left two ISRs.",
+    "Three partitions have new leaders.",
+    "orders-0 is below min ISR and rejects acks=all.",
     "orders-0 is moving to n2.",
     "A read on n2 returned record a.",
   ])

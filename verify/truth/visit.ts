@@ -30,7 +30,11 @@ export interface Shown {
   /** The time beside a step. */
   readonly time?: string;
   /** An answer, and the sentence beside its button. */
-  readonly asked?: { readonly answer: Explanation; readonly sentence: string };
+  readonly asked?: {
+    readonly answer: Explanation;
+    readonly sentence: string;
+    readonly isHeadline: boolean;
+  };
 }
 
 const asStep = ({ atUs, what }: Pick<EventView, "atUs" | "what">): Shown => ({
@@ -143,7 +147,11 @@ class Visit {
     for (const [ref, sentence] of pressed) {
       const answer = explain({ ref, atUs: view.nowUs }, this.#replay.explained());
       const text = `${answer.title} ${plainText(answer.answer)}`;
-      yield { source: "answer", text, asked: { answer, sentence } };
+      yield {
+        source: "answer",
+        text,
+        asked: { answer, sentence, isHeadline: ref === view.sentence.subject },
+      };
       yield* answer.steps.map(asStep);
     }
   }

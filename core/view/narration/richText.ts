@@ -54,3 +54,12 @@ export const partitionList = (all: readonly Noun[]): RichText =>
   all.length > 2
     ? say`${capitalize(spelled(all.length))} partitions`
     : joined(all.map((one) => [one]));
+
+const NAME_LENGTH_MAX = 12;
+
+/** A record's key, if that is short enough to name it; otherwise "". */
+export const recordLabel = (key: string): string =>
+  key.length <= NAME_LENGTH_MAX ? key.trim() : "";
+
+export const recordName = (key: string): string =>
+  recordLabel(key) === "" ? "the record" : `record ${recordLabel(key)}`;

@@ -8,6 +8,8 @@ import {
   nodeSet,
   partitionNoun,
   plainText,
+  recordLabel,
+  recordName,
   type RichText,
   say,
   type TopicPartition,
@@ -46,8 +48,6 @@ import { Voters } from "./voters.ts";
 
 type ProduceFacts = Extract<RequestRecord["facts"], { kind: "produce" }>;
 
-const NAME_LENGTH_MAX = 12;
-
 /** Follows the first record of a produce request through its partition's replicas. */
 export class ProducedRecord implements Handling {
   /** The record's key, if that is short enough to name it; otherwise "". */
@@ -60,9 +60,8 @@ export class ProducedRecord implements Handling {
 
   constructor(now: Past, exchange: Exchange, facts: ProduceFacts) {
     const key = facts.recordCount === 1 ? (facts.key ?? "") : "";
-    this.label = key.length <= NAME_LENGTH_MAX ? key.trim() : "";
-    const unnamed = facts.recordCount === 1 ? "the record" : "the batch";
-    this.name = this.label === "" ? unnamed : `record ${this.label}`;
+    this.label = recordLabel(key);
+    this.name = facts.recordCount === 1 ? recordName(key) : "the batch";
     this.#now = now;
     this.#exchange = exchange;
     this.#facts = facts;

@@ -1,4 +1,5 @@
 /** A claim is a pattern of words, with a check of what those words literally say. */
+import { capitalize } from "../../../core/base/richText.ts";
 import type { Ground } from "../ground.ts";
 
 /** The slots of a pattern, which is otherwise a regular expression without capturing groups. */
@@ -11,6 +12,8 @@ interface Slots {
   readonly D: number;
   /** A count, which is spelled out if it is small. */
   readonly C: number;
+  /** Some partitions: their number, or their names. */
+  readonly S: number | string[];
   /** A time, as the page writes it. */
   readonly T: string;
   /** A word, such as a record's key or a partition's name. */
@@ -20,6 +23,8 @@ interface Slots {
 }
 
 const COUNTS = "one two three four five six seven eight nine".split(" ");
+const COUNT = `\\d+|${COUNTS.flatMap((word) => [word, capitalize(word)]).join("|")}`;
+const parseCount = (text: string): number => COUNTS.indexOf(text.toLowerCase()) + 1 || Number(text);
 
 const SLOTS: { readonly [Name in keyof Slots]: readonly [RegExp, (text: string) => Slots[Name]] } =
   {
@@ -29,11 +34,11 @@ const SLOTS: { readonly [Name in keyof Slots]: readonly [RegExp, (text: string) 
       (text) => text.match(/\d+/g)!.map(Number),
     ],
     D: [/\b(\d+)/, Number],
-    C: [
-      new RegExp(
-        `\\b(\\d+|${COUNTS.map((word) => `[${word[0]}${word[0]!.toUpperCase()}]${word.slice(1)}`).join("|")})\\b`,
-      ),
-      (text) => COUNTS.indexOf(text.toLowerCase()) + 1 || Number(text),
+    C: [new RegExp(`\\b(${COUNT})\\b`), parseCount],
+    S: [
+      new RegExp(`((?:${COUNT}) partitions|[\\w.-]+-\\d+(?: and [\\w.-]+-\\d+)?)`),
+      (text) =>
+        text.endsWith(" partitions") ? parseCount(text.split(" ")[0]!) : text.split(" and "),
     ],
     T: [/(\d+\.\d+\ss)/, String],
     W: [/\b([\w-]+)(?![\w-])/, String],

@@ -51,12 +51,16 @@ function changesSinceAction<Kind extends "isrChanged" | "partitionLeaderChanged"
   return [...groupBy(changes, nameOf).values()];
 }
 
-/** The partitions that have last changed from one leader to another since the last action. */
-const failovers = (g: Ground): string[] =>
+type LeaderChange = EventOf<"partitionLeaderChanged">["event"];
+
+/** The partitions whose last change of leader since the last action matches. */
+const changedLeaders = (g: Ground, matches: (change: LeaderChange) => boolean): string[] =>
   changesSinceAction(g, "partitionLeaderChanged", ["setPartitionLeader", "reportPartitionLeader"])
     .map((changes) => changes.at(-1)!)
-    .filter(({ from, to }) => from !== to && from > 0 && to > 0)
+    .filter(matches)
     .map(nameOf);
+
+const isFailover = ({ from, to }: LeaderChange): boolean => from !== to && from > 0 && to > 0;
 
 /** For each ISR that nodes have last joined, or left, since the last action: those nodes. */
 const isrChanges = (g: Ground, isJoining: boolean): number[][] =>
@@ -69,8 +73,11 @@ const isrChanges = (g: Ground, isJoining: boolean): number[][] =>
     )
     .filter((nodes) => nodes.length > 0);
 
-const haveSameNames = (some: readonly string[], others: readonly string[]): boolean =>
-  some.toSorted().join() === others.toSorted().join();
+/** Whether the start of a sentence names or counts exactly these partitions. */
+const areAll = (subject: number | readonly string[], names: readonly string[]): boolean =>
+  typeof subject === "number"
+    ? subject === names.length
+    : subject.toSorted().join() === names.toSorted().join();
 
 /** As in Kafka, the replicas that a move is adding do not count. A Raft group's lagging voter does. */
 const isShort = ({ isr, replicas, addingReplicas }: PartitionMetadata): boolean =>
@@ -78,6 +85,27 @@ const isShort = ({ isr, replicas, addingReplicas }: PartitionMetadata): boolean 
 
 const minIsrOf = (g: Ground, { topic }: PartitionMetadata): number =>
   g.metadata!.topics.get(topic)!.config.minInsyncReplicas;
+
+const isBelowMin = (g: Ground, one: PartitionMetadata): boolean =>
+  one.group === 0 && one.isr.length < Math.min(minIsrOf(g, one), one.replicas.length);
+
+const lacksQuorum = (g: Ground, one: PartitionMetadata): boolean =>
+  one.group !== 0 &&
+  one.addingReplicas.length + one.removingReplicas.length === 0 &&
+  one.replicas.every(
+    (n) =>
+      !g.isActive(n) ||
+      2 * one.replicas.filter((m) => g.reaches(n, m)).length <= one.replicas.length,
+  );
+
+/** A headline names or counts exactly the user's partitions in a state or, if there are none, the internal ones. */
+const listed = (words: string, holds: (g: Ground, one: PartitionMetadata) => boolean): Claim =>
+  state(`^<S> (?:is|are|has|have) ${words}` as "<S>", (g, subject) =>
+    g.inMetadata((all) => {
+      const found = all.filter((one) => holds(g, one));
+      return areAll(subject, (found.some(isUsers) ? found.filter(isUsers) : found).map(nameOf));
+    }),
+  );
 
 /** Judges by the requests that carried a record, unless the history has dropped them all. */
 function forRecord(g: Ground, key: string, holds: (request: RequestRecord) => boolean): Verdict {
@@ -124,8 +152,33 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
     ),
   ),
 
-  record("^<C> partitions have new leaders", (g, count) => failovers(g).length === count),
-  record("^<W> and <W> have new leaders", (g, ...names) => haveSameNames(failovers(g), names)),
+  record("^<S> have new leaders", (g, subject) => areAll(subject, changedLeaders(g, isFailover))),
+  record("^<S> have their leaders back", (g, subject) =>
+    areAll(
+      subject,
+      changedLeaders(g, ({ from, to }) => from === to),
+    ),
+  ),
+  record("^<S> are online", (g, subject) =>
+    areAll(
+      subject,
+      changedLeaders(g, ({ from, to }) => from === 0 && to > 0),
+    ),
+  ),
+  state("^<W> is online, led by <N>", (g, name, n) =>
+    g.inPartition(name, ({ leader }) => leader === n),
+  ),
+  state("^<N> leads <W> again", (g, n, name) => g.inPartition(name, ({ leader }) => leader === n)),
+  record("^<L> registered with the controller", (g, nodes) =>
+    nodes.every((node) =>
+      applied(g.anyTime, (one) => one.kind === "registerBroker" && one.node === node),
+    ),
+  ),
+  state("^<L> (?:is|are) no longer fenced", ({ metadata }, nodes) =>
+    metadata === undefined
+      ? null
+      : nodes.every((n) => metadata.nodes.get(n as never)?.fenced === false),
+  ),
 
   // ISRs.
   record("<N> join(?:ed)? the ISR of <W>", (g, n, name) => isrChanged(g, name, n, true)),
@@ -150,18 +203,27 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
       nodes.every((n) => all.some((one) => has(one.replicas, n) && !has(one.isr, n))),
     ),
   ),
-  state("<D> partitions? (?:is|are) under-replicated", (g, count) =>
-    g.inMetadata((all) => all.filter(isShort).length === count),
+  listed("under-replicated", (_, one) => isShort(one)),
+  state("; <C> partitions? (?:is|are) under-replicated", (g, count) =>
+    g.inMetadata((all) => all.filter(isUsers).filter(isShort).length === count),
   ),
   state("All replicas of <D> partitions? are in sync", (g, count) =>
-    g.inMetadata((all) => all.length === count && !all.some(isShort)),
+    g.inMetadata(
+      (all) => all.filter(isUsers).length === count && !all.filter(isUsers).some(isShort),
+    ),
   ),
   state("<W> has <D> in-sync replicas? and needs <D>", (g, name, size, needed) =>
     g.inPartition(name, (one) => one.isr.length === size && minIsrOf(g, one) === needed),
   ),
-  state("^(?:Why is )?<W> (?:is )?below min ISR", (g, name) =>
-    g.inPartition(name, (one) => one.isr.length < minIsrOf(g, one)),
+  state("^Why is <W> below min ISR", (g, name) => g.inPartition(name, (one) => isBelowMin(g, one))),
+  listed("below min ISR", isBelowMin),
+  listed(
+    "offline\\. No member",
+    (g, one) =>
+      one.group === 0 &&
+      (one.leader === 0 || one.isr.every((n) => !g.isUp(n) || g.isOutOfService(n))),
   ),
+  listed("no majority of replicas", lacksQuorum),
   // An entry is in the leader's log before the Ready that reports its proposal.
   state("is proposed in entry <D>", (g, index) =>
     g.world.processes.some(({ broker }) => {
@@ -213,6 +275,41 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
   // Records.
   record("<N> appended record \\w+ at offset <D>", (g, n, baseOffset) =>
     g.had(n, "recordsAppended", { baseOffset }),
+  ),
+  record("^<N> appended record <W> to <W>\\.", (g, n, key, name) =>
+    forRecord(
+      g,
+      key,
+      ({ node, facts }) => node === n && facts.kind === "produce" && nameOf(facts) === name,
+    ),
+  ),
+  record("^<L> copied record <W>\\.", (g, nodes, key) =>
+    forRecord(g, key, ({ facts, sentAtUs }) =>
+      nodes.every((n) =>
+        [
+          ...g.anyTime.find(n, "recordsAppended"),
+          ...g.anyTime.find(n, "partitionEntryReached"),
+        ].some(
+          ({ atUs, event }) =>
+            atUs > sentAtUs && facts.kind === "produce" && nameOf(event) === nameOf(facts),
+        ),
+      ),
+    ),
+  ),
+  record("^<N> acknowledged record <W>\\.", (g, n, key) =>
+    forRecord(
+      g,
+      key,
+      ({ node, outcome }) =>
+        node === n &&
+        g.had(
+          n,
+          "produceAnswered",
+          (one) =>
+            one.errorCode === ErrorCode.NONE &&
+            (outcome.kind !== "answered" || outcome.baseOffset === one.baseOffset),
+        ),
+    ),
   ),
   record("<N> acknowledged offset <D> of <W>", (g, n, offset, name) =>
     g.had(

@@ -5,12 +5,13 @@ import type { RichText } from "../../model/text.ts";
 import { nodeList, nodeNoun, partitionList, partitionNoun, say, spelled } from "../richText.ts";
 import type { Noun } from "../richText.ts";
 
-/** A change to one partition or replica, which shares a line with the same change to others. */
+/** A change to one partition, replica or node, which shares a line with the same change to others. */
 export interface Fold {
   /** Equal for the changes that share a line. */
   readonly key: string;
-  readonly partition: Noun;
-  /** The replica that changed, if the change is not to the whole partition. */
+  /** A change replaces the earlier one with the same subject, unless its event changes a state. */
+  readonly subject?: string;
+  readonly partition?: Noun;
   readonly node?: number;
   /** The sentence for all changes of the line, or null if the event's own sentence says it all. */
   readonly sentence: (line: readonly Fold[]) => RichText | null;
@@ -21,6 +22,16 @@ export function foldsOf(command: MetadataCommand, context: EventContext): readon
   switch (command.kind) {
     case "completeReassignment":
       return [fold(partitionNoun(command), "have moved")];
+    case "registerBroker":
+      return [nodeFold("registered", command.node, () => "registered with the controller")];
+    case "unfenceBroker":
+      return [
+        nodeFold(
+          "unfenced",
+          command.node,
+          (count) => `${count > 1 ? "are" : "is"} no longer fenced`,
+        ),
+      ];
     case "updateIsr": {
       const before = context.partitionOf(command)?.isr ?? [];
       const after: readonly number[] = command.isr;
@@ -54,27 +65,31 @@ const fold = (partition: Noun, predicate: string, one: RichText | null = null): 
   sentence: (line) =>
     line.length === 1
       ? one
-      : say`${partitionList(line.map((each) => each.partition))} ${predicate}.`,
+      : say`${partitionList(line.map((each) => each.partition!))} ${predicate}.`,
 });
 
 function isrFold(partition: Noun, node: number, hasJoined: boolean): Fold {
   const verb = hasJoined ? "joined" : "left";
   const sentence = (line: readonly Fold[]): RichText => {
     const nodes = nodesIn(line);
-    const { size } = new Set(line.map((one) => one.partition.text));
+    const { size } = new Set(line.map((one) => one.partition!.text));
     if (size === 1) return say`${nodeList(nodes)} ${verb} the ISR of ${partition}.`;
     const isUneven = line.length < nodes.length * size;
     return say`${nodeList(nodes)} ${verb} ${spelled(size)} ISRs${isUneven ? " in total" : ""}.`;
   };
-  return { key: verb, partition, node, sentence };
+  return { key: verb, subject: `isr:${partition.text}:${node}`, partition, node, sentence };
 }
 
-/** A follower's copy of the user's record, which `name` names. */
-export const copyFold = (partition: Noun, node: number, name: RichText): Fold => ({
-  key: "copied",
-  partition,
+/** Something that a node has done, which `predicate` words for a number of nodes. */
+export const nodeFold = (
+  key: string,
+  node: number,
+  predicate: (count: number) => string,
+): Fold => ({
+  key,
+  subject: `${key}:${node}`,
   node,
-  sentence: (line) => say`${nodeList(nodesIn(line))} copied ${name}.`,
+  sentence: (line) => say`${nodeList(nodesIn(line))} ${predicate(line.length)}.`,
 });
 
 const nodesIn = (line: readonly Fold[]): number[] =>

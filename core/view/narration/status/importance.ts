@@ -19,7 +19,9 @@ export const RANKS = [
   // The links of the chain that an action starts, from its first to its last.
   "start",
   "repair",
+  "campaign",
   "raftLeader",
+  "broker",
   "replicas",
   "service",
   // The outcome of what the user asked for.
@@ -33,6 +35,10 @@ export const RANKS = [
 ] as const;
 
 export type Rank = (typeof RANKS)[number];
+
+/** Whether an event of this rank stays news until the next action. */
+export const isResult = (rank: Rank): boolean =>
+  rank !== "internal" && rank !== "passing" && rank !== "campaign";
 
 /** What the user has asked for. */
 export interface Asked {
@@ -63,9 +69,6 @@ const GROUP_ACTIONS: readonly (Action["kind"] | undefined)[] = [
   "expireMember",
 ];
 
-export const isSending = ({ action }: Asked): boolean =>
-  action?.kind === "produce" || action?.kind === "resend";
-
 export function rankOf({ event }: WorldEvent, view: EventView, asked: Asked): Rank {
   if (view.drama === "loss" || view.drama === "violation") return "disaster";
   // A request that a fault has interrupted is one of the things that the fault affects.
@@ -76,7 +79,7 @@ export function rankOf({ event }: WorldEvent, view: EventView, asked: Asked): Ra
     case "requestEnded":
       if (view.tone === "bad") return "duplicate";
       if (view.tone !== "ok") return REQUESTS.includes(asked.action?.kind) ? "outcome" : "response";
-      return view.importance === 1 && !isSending(asked) ? "response" : served;
+      return view.importance === 1 ? "response" : served;
     case "transactionChanged":
       if (!asked.transactionalIds.has(event.transactionalId) && view.tone !== "warn") break;
       return event.state === "Empty" || event.cause === "load" ? "replicas" : "outcome";
@@ -100,6 +103,7 @@ export function rankOf({ event }: WorldEvent, view: EventView, asked: Asked): Ra
     case "snapshotTaken":
       return "outcome";
     case "roleChanged":
+      if (event.to === "candidate") return "campaign";
       return event.to === "leader" ? "raftLeader" : event.from === "leader" ? "start" : "passing";
     case "replicaTruncated":
       return isInternal(event.topic) ? "internal" : "repair";
@@ -107,6 +111,7 @@ export function rankOf({ event }: WorldEvent, view: EventView, asked: Asked): Ra
     case "snapshotInstalled":
       return "repair";
     case "brokerSessionEnded":
+      return "broker";
     case "recovered":
     case "groupOpened":
     case "writeTorn":
@@ -134,6 +139,9 @@ function commandRank(command: MetadataCommand): Rank {
       return "service";
     case "reportPartitionLeader":
       return command.lagging === undefined ? "service" : "passing";
+    case "registerBroker":
+    case "unfenceBroker":
+      return "broker";
     case "updateIsr":
       return "replicas";
     default:

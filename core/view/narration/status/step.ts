@@ -8,9 +8,9 @@ import type { RichText, Tone } from "../../model/text.ts";
 import { actionOf } from "../events/actionEventView.ts";
 import { partitionNoun } from "../richText.ts";
 import { foldsOf } from "./folds.ts";
-import { isSending, rankOf } from "./importance.ts";
+import { isResult, rankOf } from "./importance.ts";
 import type { Asked } from "./importance.ts";
-import { noteRecordStep } from "./recordSteps.ts";
+import { RecordSteps } from "./recordSteps.ts";
 import { Results } from "./results.ts";
 import type { News, Result } from "./results.ts";
 
@@ -32,12 +32,13 @@ export class Step {
   action: { readonly atUs: number; readonly what: RichText; readonly tone: Tone } | null = null;
   asked: Asked = { action: null, isFault: false, transactionalIds: new Set() };
   #results = new Results();
+  readonly #record = new RecordSteps();
   /** Oldest first, and keyed so that an event replaces the one that it outdates. */
   readonly #news = new Map<string | number, News>();
 
   /** Whether the action sends a record. */
   get isSending(): boolean {
-    return isSending(this.asked);
+    return this.asked.action?.kind === "produce" || this.asked.action?.kind === "resend";
   }
 
   get news(): readonly News[] {
@@ -67,9 +68,9 @@ export class Step {
     this.#news.clear();
   }
 
-  observe(one: WorldEvent, view: EventView | null, context: EventContext): void {
+  observe(one: WorldEvent, own: EventView | null, context: EventContext): void {
     const { event } = one;
-    if (this.isSending && !this.isSetup) noteRecordStep(one, view, context, this.#results);
+    const view = this.isSetup ? own : this.#record.observe(one, own, context, this.#results);
     if (view === null) return;
     const state = stateChangedBy(one);
     const news = { ...one, view, rank: rankOf(one, view, this.asked) };
@@ -90,14 +91,13 @@ export class Step {
     const { event, view } = news;
     const results = this.#results;
     if (state !== null) results.delete(state);
-    if (news.rank === "internal" || news.rank === "passing") return;
+    if (!isResult(news.rank)) return;
     // An acknowledgment outdates the errors of earlier attempts, and its arrival adds nothing to it.
     if (event.kind === "produceAnswered") results.delete("requestEnded");
     if (event.kind === "requestEnded" && view.tone === "ok" && results.about("produceAnswered"))
       return;
     const folds = event.kind === "commandApplied" ? foldsOf(event.command, context) : [];
-    for (const fold of folds)
-      results.set(state ?? `isr:${fold.partition.text}:${fold.node}`, news, fold);
+    for (const fold of folds) results.set(state ?? fold.subject!, news, fold);
     if (folds.length === 0) results.set((isAboutState(news) && state) || subjectOf(news), news);
   }
 }
@@ -153,6 +153,9 @@ function stateSetBy(command: MetadataCommand): string | null {
       return partitionNoun(command).ref;
     case "reportPartitionLeader":
       return command.lagging === undefined ? partitionNoun(command).ref : null;
+    case "fenceBroker":
+    case "unfenceBroker":
+      return `fence:${command.node}`;
     case "reassignPartition":
     case "completeReassignment":
       return `move:${partitionNoun(command).text}`;
