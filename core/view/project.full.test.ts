@@ -197,7 +197,7 @@ describe("the view of a run", () => {
     stage.runUntil((view) => said(view).includes("before responding"));
     expect(stage.view.requests.at(-1)?.state).toBe("waiting");
     stage.runUntil((view) => view.requests.at(-1)?.state === "ok");
-    expect(said(stage.view)).toMatch(/^n\d acknowledged offset 0 of orders-0\. acks=all/);
+    expect(said(stage.view)).toMatch(/^n\d acknowledged record k1\. acks=all/);
     expect(stage.view.requests.at(-1)?.text).toBe("offset 0");
     stage.run(1);
     const { highWatermark, replicaLogs } = stage.view.partitions["orders-0"]!;
@@ -227,7 +227,7 @@ describe("the view of a run", () => {
 
   test("still shows a crashed leader's log", () => {
     stage.act({ kind: "kill", node: idOf(first) });
-    expect(said(stage.view)).toBe(`${first} lost power. It was the Raft leader in term 1.`);
+    expect(said(stage.view)).toMatch(/^The followers wait for an election timeout\./);
     const node = stage.view.nodes[first]!;
     expect(node).toMatchObject({ process: "crashed", timer: null, leader: null, role: "follower" });
     const row = stage.view.logs[first]!;
@@ -246,7 +246,7 @@ describe("the view of a run", () => {
     );
     stage.act(produce(first));
     stage.run(0.1);
-    expect(said(stage.view)).toContain(`c1 could not reach ${first}.`);
+    expect(said(stage.view)).toContain(`waits for ${first}'s session to expire.`);
     expect(stage.view.requests.at(-1)).toMatchObject({
       state: "unanswered",
       text: `${first} is down`,
@@ -272,7 +272,7 @@ describe("the view of a run", () => {
     const old = stage.leader;
     stage.act({ kind: "cut", nodes: [idOf(old)] });
     expect(stage.view.nodes[old]?.isolated).toBe(true);
-    expect(said(stage.view)).toContain(`You isolated ${old}.`);
+    expect(said(stage.view)).toMatch(/^The followers wait for an election timeout\./);
     expect(stage.view.run.bands.at(-1)?.leader).toBeNull();
     stage.run(6);
     expect(stage.leader).not.toBe(old);

@@ -10,6 +10,7 @@ import { ELECTION_CLAIMS } from "./claims/elections.ts";
 import { ENTRY_CLAIMS } from "./claims/entries.ts";
 import { FAULT_CLAIMS } from "./claims/faults.ts";
 import { PARTITION_CLAIMS } from "./claims/partitions.ts";
+import { WAIT_CLAIMS } from "./claims/waits.ts";
 import { Ground } from "./ground.ts";
 import type { Observed } from "./ground.ts";
 import type { Played, Shown } from "./visit.ts";
@@ -20,6 +21,7 @@ const CLAIMS: readonly Claim[] = [
   ...ENTRY_CLAIMS,
   ...FAULT_CLAIMS,
   ...PARTITION_CLAIMS,
+  ...WAIT_CLAIMS,
 ];
 
 export interface Flag {

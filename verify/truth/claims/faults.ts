@@ -175,7 +175,15 @@ export const FAULT_CLAIMS: readonly Claim[] = [
     (g) => !g.nodes.some((n) => g.isActive(n) && g.isVoter(n) && g.reachesMajority(n)),
   ),
   state(
-    "so nothing can be committed",
+    "(?<!reach a majority, )so nothing can be committed",
     (g) => !g.isMajority(g.bestInformed, g.nodes.filter(g.isActive)),
+  ),
+  state(
+    "The controller cannot reach <L>",
+    (g, nodes) => !nodes.some((n) => g.reaches(g.leader, n)),
+  ),
+  state("^<N>'s disk is slow\\.", (g, n) => g.world.disk(n as never).faults.slow),
+  record("had to wait for [^.]* disk fault on <N>: slow", (g, node) =>
+    g.did("diskFault", { node, fault: "slow", on: true }),
   ),
 ];

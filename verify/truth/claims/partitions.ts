@@ -28,7 +28,7 @@ const isrChanged = (g: Ground, name: string | null, n: number, isJoining: boolea
       (one.from.length === 0 || has(one.from, n) !== isJoining),
   );
 
-const isUsers = ({ topic }: { readonly topic: string }): boolean => !topic.startsWith("__");
+export const isUsers = ({ topic }: { readonly topic: string }): boolean => !topic.startsWith("__");
 
 /** The changes that commands of these kinds have made to the user's partitions since the last action, by partition. */
 function changesSinceAction<Kind extends "isrChanged" | "partitionLeaderChanged">(
@@ -74,7 +74,7 @@ const isrChanges = (g: Ground, isJoining: boolean): number[][] =>
     .filter((nodes) => nodes.length > 0);
 
 /** Whether the start of a sentence names or counts exactly these partitions. */
-const areAll = (subject: number | readonly string[], names: readonly string[]): boolean =>
+export const areAll = (subject: number | readonly string[], names: readonly string[]): boolean =>
   typeof subject === "number"
     ? subject === names.length
     : subject.toSorted().join() === names.toSorted().join();
@@ -177,7 +177,7 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
   state("^<L> (?:is|are) no longer fenced", ({ metadata }, nodes) =>
     metadata === undefined
       ? null
-      : nodes.every((n) => metadata.nodes.get(n as never)?.fenced === false),
+      : nodes.every((n) => metadata.nodes.get(n as never)?.isFenced === false),
   ),
 
   // ISRs.

@@ -36,6 +36,7 @@ export function harmSentence(scene: Scene): Sentences | null {
     ruleBroken(scene) ??
     withoutMajority(scene) ??
     splitApart(scene) ??
+    repairWaiting(scene) ??
     takesNoWrites(scene, userPartitions(scene)) ??
     recordStranded(scene);
   return harm && { ...harm, rank: "harm" };
@@ -53,7 +54,7 @@ export function ruleBroken({ safety: { violation } }: Scene): Sentences | null {
   };
 }
 
-export function repairWaiting(scene: Scene): Sentences | null {
+function repairWaiting(scene: Scene): Sentences | null {
   const node = nodesOf(scene).find(({ repairObstacle }) => repairObstacle !== undefined);
   if (node?.repairObstacle === undefined) return null;
   return {

@@ -17,13 +17,7 @@ import {
   entryWithheld,
 } from "./entrySentence.ts";
 import { campaignsAlone, withoutLeader } from "./electionSentence.ts";
-import {
-  harmSentence,
-  repairWaiting,
-  ruleBroken,
-  takesNoWrites,
-  userPartitions,
-} from "./harmSentence.ts";
+import { harmSentence, ruleBroken, takesNoWrites, userPartitions } from "./harmSentence.ts";
 import { JOINT_RULE } from "../majority.ts";
 import { reachableVoters, faultOf, NODE_FAULTS } from "../../cluster/reach.ts";
 import {
@@ -82,7 +76,6 @@ const KINDS: readonly Kind[] = [
   requestWaiting,
   atBreakpoint,
   heldMessage,
-  repairWaiting,
   ranked("raftLeader", campaignsAlone),
   // Only internal topics are left.
   ranked("replicas", (scene) => takesNoWrites(scene, Object.values(scene.partitions))),

@@ -1,0 +1,74 @@
+/** The timers that hold up the cluster. */
+import type { PartitionMetadata } from "../../../core/metadata/index.ts";
+import type { Ground } from "../ground.ts";
+import { ANY_NODE, has, nameOf } from "../ground.ts";
+import { state } from "./claim.ts";
+import type { Claim } from "./claim.ts";
+import { areAll, isUsers } from "./partitions.ts";
+
+/** Whether a node with a running timer could collect a majority, and no leader can. */
+function awaitsElection(g: Ground): boolean {
+  const canCommit = (n: number): boolean =>
+    g.isMajority(
+      n,
+      g.nodes.filter(
+        (one) =>
+          g.isActive(one) &&
+          !g.process(one)?.broker?.isDiskFull &&
+          g.passes(n, one) &&
+          g.passes(one, n),
+      ),
+    );
+  const isLed = g.leader !== 0 && g.isActive(g.leader) && canCommit(g.leader);
+  return !isLed && g.nodes.some((n) => g.hasTimer(n) && n !== g.leader && canCommit(n));
+}
+
+/** Whether the controller has an open session with a broker whose heartbeats cannot reach it. */
+function awaitsSession(g: Ground, n: number): boolean {
+  const since = g.find(g.leader, "roleChanged", { to: "leader" }).at(-1)?.id ?? 0;
+  const ended = g.find(ANY_NODE, "brokerSessionEnded", ({ broker }) => broker === n).at(-1);
+  const isOver =
+    ended !== undefined && ended.id > since && g.metadata?.nodes.get(n as never)?.isFenced;
+  return g.leader !== 0 && (!g.isActive(n) || !g.passes(n, g.leader)) && !isOver;
+}
+
+/** Whether a node leads a partition, or has yet to confirm a record that its leader has not acknowledged. */
+function isHeldUp(g: Ground, partition: PartitionMetadata, n: number): boolean {
+  const key = nameOf(partition) as never;
+  const isPending = g.world.processes.some(({ broker }) => {
+    const [log, progress] = [
+      broker?.replicas.get(key),
+      broker?.led.get(key)?.followers.get(n as never),
+    ];
+    return (
+      log &&
+      progress &&
+      log.highWatermark < log.logEndOffset &&
+      progress.logEndOffset < log.logEndOffset
+    );
+  });
+  return partition.leader === n || (has(partition.isr, n) && isPending);
+}
+
+export const WAIT_CLAIMS: readonly Claim[] = [
+  state("wait for (?:an|another) election timeout\\.", awaitsElection),
+  state("waits? for <N>'s session to expire", awaitsSession),
+  state("^<S> waits? for <N>'s session", (g, subject, n) =>
+    g.inMetadata((all) => {
+      const blocked = all.filter((one) => isUsers(one) && one.group === 0 && isHeldUp(g, one, n));
+      return areAll(subject, blocked.map(nameOf));
+    }),
+  ),
+  state("^The controller waits for <N>'s session", (g, n) =>
+    g.inMetadata((all) => !all.some((one) => isUsers(one) && one.group === 0 && one.leader === n)),
+  ),
+  state("^<W> waits for <N>, which cannot fetch", (g, name, n) =>
+    g.inPartition(name, ({ leader }) => !g.reaches(leader, n)),
+  ),
+  state("^The client waits for a response from <N>", ({ world }, n) =>
+    world.history.requests.some(({ node, outcome }) => node === n && outcome.kind === "waiting"),
+  ),
+  state("^The client is retrying", ({ world }) =>
+    world.history.operations.some(({ state: current }) => current === "running"),
+  ),
+];
