@@ -8,7 +8,7 @@ import { glyph, LEADER, opened, PICTURES, STATES } from "./screenshots/states.mj
 
 const USAGE = `Usage: npm run screenshots [-- OPTIONS]
 Renders the important states of the production build in light, in dark and on a phone, and writes
-docs/images for the README and the manual, and docs/screenshot.png for previews of links.
+docs/failover.webp for the README, docs/images for the manual and docs/screenshot.png for previews of links.
   --out DIR    for all of them (default: test-results/screenshots)
   --only NAME  only the states that have this in their names; "readme" is the animation, "manual" the
                manual's pictures, and "lectures" every step on the stage
@@ -18,8 +18,8 @@ const PORT = Number(process.env.CHRONIK_PORT ?? 4198);
 const DESKTOP = { width: 1440, height: 900 };
 const LAPTOP = { width: 1280, height: 720 };
 const PHONE = { width: 390, height: 844 };
-/** A README shows an image about 850 px wide, so a wider window would make the text too small. */
-const README = { width: 1120, height: 700 };
+/** Just large enough for the timeline. A README scales the image down, so a larger one would be hard to read. */
+const README = { width: 1280, height: 800 };
 const LOOKS = [
   { look: "light", viewport: DESKTOP, colorScheme: "light" },
   { look: "dark", viewport: DESKTOP, colorScheme: "dark" },

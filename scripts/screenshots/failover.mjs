@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { ensurePackages, root, say, startTool } from "../install.mjs";
 import { Film, FRAME_MS } from "./film.mjs";
 
+/** Outside the manual's images, which would make the package a tenth larger. */
+const FOLDER = "docs";
 const BYTES_MAX = 1_500_000;
 const RESULT_MS_MAX = 30_000;
 
@@ -27,7 +29,7 @@ export const FAILOVER = {
   },
 };
 
-/** For these flat colors, lossless WebP is about 30% smaller than GIF, and 40% smaller than lossy WebP. */
+/** For these flat colors, lossless WebP is smaller than both GIF and lossy WebP. */
 export async function saveAnimation(_page, name, /** @type {Buffer[]} */ frames) {
   ensurePackages(import.meta.dirname);
   const { default: sharp } = await startTool("sharp", import.meta.dirname, () => import("sharp"));
@@ -37,6 +39,6 @@ export async function saveAnimation(_page, name, /** @type {Buffer[]} */ frames)
   const size = `${(frames.length * FRAME_MS) / 1_000} s in ${Math.ceil(image.length / 1_000)} kB`;
   if (image.length > BYTES_MAX)
     throw new Error(`The animation has ${size}. Shorten it to ${BYTES_MAX / 1_000} kB or less.`);
-  writeFileSync(join(root, "docs", "images", `${name}.webp`), image);
-  say(`docs/images/${name}.webp has ${size}.`);
+  writeFileSync(join(root, FOLDER, `${name}.webp`), image);
+  say(`${FOLDER}/${name}.webp has ${size}.`);
 }
