@@ -1,8 +1,11 @@
 import { describe, expect, test } from "vitest";
+import { createWorld } from "../sim/world/world.ts";
 import { SCENARIOS } from "../sim/scenarios.ts";
 import { plainText } from "./narration/richText.ts";
 import { projectedWorld } from "./testing/projectedWorld.contract.ts";
 import type { FlightView } from "./model/network.ts";
+import type { WorldView } from "./model/world.ts";
+import { Projector } from "./project.ts";
 
 const { run, seed, viewAtUs } = SCENARIOS.find(({ name }) => name === "five-in-trouble")!;
 const stage = projectedWorld(run(seed));
@@ -12,6 +15,15 @@ const view = stage.view();
 const LAST = view.summary.lastIndex;
 const isMoving = ({ lostAtUs, arrivesAtUs }: FlightView): boolean =>
   lostAtUs === null && arrivesAtUs > view.nowUs;
+
+/** The page tells the projector that the actions are not the user's. */
+function openedAsScenario(): WorldView {
+  const projector = new Projector();
+  const world = createWorld(run(seed), { onEvent: projector.onEvent });
+  world.runUntil(viewAtUs!);
+  for (const action of world.run.actions) projector.setupActions.add(action);
+  return projector.project(world);
+}
 
 /** These tests check the view at the scenario's opening time. */
 describe("five brokers, two in trouble", () => {
@@ -174,7 +186,8 @@ describe("five brokers, two in trouble", () => {
   });
 
   test("the status sentence and the events describe the situation", () => {
-    const { what, why, eventId } = view.sentence;
+    const { sentence } = openedAsScenario();
+    const { what, why, eventId } = sentence;
     expect(eventId).toBe(0);
     expect(plainText(what)).toBe(`Entry ${LAST} is one fsync away from a majority.`);
     expect(plainText(why)).toBe(

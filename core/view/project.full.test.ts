@@ -246,7 +246,7 @@ describe("the view of a run", () => {
     );
     stage.act(produce(first));
     stage.run(0.1);
-    expect(said(stage.view)).toContain(`waits for ${first}'s session to expire.`);
+    expect(said(stage.view)).toContain(`c1 could not reach ${first}.`);
     expect(stage.view.requests.at(-1)).toMatchObject({
       state: "unanswered",
       text: `${first} is down`,

@@ -92,7 +92,7 @@ test("a follower knows a leader that has won another term without it", () => {
 });
 
 test("a resent record that was acknowledged is not called unacknowledged", () => {
-  const script = `${PAPER}; produce orders 0 key=a value=1 node=n1; run 1s; resend; run 1ms`;
+  const script = `${PAPER}; produce orders 0 key=a value=1 node=n1; run 1s; kill n1; run 4s; resend; run 1ms`;
   expect(said(script)).toMatch(/^Record a is being resent\./);
 });
 

@@ -79,9 +79,9 @@ export function sentenceView(
   // The state tells more about a record that is still on its way.
   const main = mainNews([...recent, ...step.results.filter(({ rank }) => rank !== "record")]);
   const { rank = "pending", ...state } = stateSentence({ ...scene, action: step.asked.action });
-  // A scenario opens on the state that it was written to show.
-  const hasActed = step.asked.action !== null && !step.isSetup;
-  if (scene.wait && hasActed && rank !== "harm" && main?.rank !== "disaster") {
+  // The start of a cluster, and the state on which a scenario opens, say more than a timer.
+  const isOpening = step.isSetup || scene.summary.term === 0;
+  if (scene.wait && !isOpening && rank !== "harm" && main?.rank !== "disaster") {
     const { what, why, subject } = scene.wait;
     return { eventId: 0, what, why, subject };
   }
