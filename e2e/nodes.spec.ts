@@ -197,7 +197,7 @@ test("a removed node is outside the ring, without links or Restart", async ({ cl
   await expect(cluster.nodes()).toHaveCount(5);
 });
 
-test("in a crowded ring, no message covers the leader's label", async ({ cluster, page }) => {
+test("in a crowded ring, no message covers a node's label", async ({ cluster, page }) => {
   await cluster.open("?scenario=hundred-partitions&paused=1");
   await cluster.kill("n2");
   await cluster.runFor(5);

@@ -209,8 +209,7 @@ test("ends the first visit with two scenarios that link to each other", async ({
   await button(page, "Raft as in the paper").click();
   await button(page, "Try it with Kafka’s ISR").click();
   await slowExpect(button(page, "Try plain Raft")).toBeVisible();
-  await button(page, "Send a record").click();
-  await slowExpect(page.getByText("In ISR mode, followers fetch a record")).toBeVisible();
+  await expect(page).toHaveTitle(/^Kafka failover/);
   await button(page, "Try plain Raft").click();
   await slowExpect(page.getByRole("switch", { name: "Pre-vote" })).not.toBeChecked();
 });

@@ -1,5 +1,6 @@
 import type { Page } from "@playwright/test";
 import { expect, test } from "./cluster.ts";
+import { runInPalette } from "./input.ts";
 import { auditText, scrollingElements } from "./lessonAudit.ts";
 import { IS_EXHAUSTIVE } from "./sweeps.ts";
 
@@ -86,7 +87,7 @@ test("help, tools and the diagram of an answer are large, and do not scroll", as
     ["s", page.getByRole("dialog", { name: "Share" })],
     ["a", page.getByRole("heading", { name: "Voters" })],
     ["c", page.getByRole("heading", { name: "Latest value" })],
-    ["m", page.getByRole("table", { name: "Totals" })],
+    ["m", page.getByRole("region", { name: "Comparison" })],
     ["d", page.getByRole("list", { name: "Files" })],
     ["w", page.getByRole("img", { name: /^Messages between the steps/ })],
   ] as const) {
@@ -101,6 +102,13 @@ test("help, tools and the diagram of an answer are large, and do not scroll", as
   const { y, height } = (await second.boundingBox())!;
   await page.mouse.click(80, y + 0.9 * height);
   await expect(second.locator("[aria-current=step]")).toBeVisible();
+
+  // That step is in the past, so the run can fork.
+  await page.keyboard.press("Escape");
+  await runInPalette(page, "Fork the run here");
+  await runInPalette(page, "Compare with branch A");
+  await expect(page.getByRole("table", { name: "Totals" })).toBeVisible();
+  await expectLargeAndWhole(page, "a comparison");
 });
 
 for (const viewport of [

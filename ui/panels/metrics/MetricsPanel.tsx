@@ -22,13 +22,15 @@ import { TableHead } from "../../shared/TableHead.tsx";
 export function MetricsPanel(): ReactNode {
   const comparison = useView((state) => state.comparison);
   const world = useView((state) => state.world);
+  const hasOthers = useView(({ branch }) => branch.others.length > 0);
   if (world === null) return null;
   return (
     <section className="metrics" aria-label="Comparison">
       {comparison === null ? (
         <p className="metrics-head quiet">
-          To compare two branches, go back in time and act differently. Then choose Compare in the
-          time bar.
+          {hasOthers
+            ? "To choose the other branch, type “compare” in the palette."
+            : "To compare two branches, first go back in time and act differently."}
         </p>
       ) : (
         <BetweenBranches mine={currentBranchWorld(world, comparison)} comparison={comparison} />

@@ -131,7 +131,10 @@ export function useSelectNode(node: string): (() => void) | undefined {
 
 function Timer({ name, radius }: { readonly name: string; readonly radius: number }): ReactNode {
   const node = useView(({ world }) => world?.nodes[name]);
-  return node && <TimerRing node={node} radius={radius} />;
+  const awaited = useView(({ world }) =>
+    world?.wait?.node === name ? world.wait.timer : undefined,
+  );
+  return node && <TimerRing node={node} radius={radius} awaited={awaited} />;
 }
 
 /** At most `room` lines. In a crowded ring, only the leader has a term, and a plain follower has no label. */

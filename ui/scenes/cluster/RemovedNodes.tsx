@@ -3,27 +3,33 @@ import { useView } from "../../pageContext.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Label, ShapeText } from "../marks/Label.tsx";
 import { placed } from "../marks/paint.ts";
-import { useSceneBox } from "../sceneBox.ts";
 import { useSelectNode } from "./Broker.tsx";
 import { ChangeBadge } from "./ChangeMarks.tsx";
+import type { LabLayout } from "./clusterLayout.ts";
 import { nodeSentence } from "./nodeSentence.ts";
 
 const RADIUS = 15;
 const PITCH = 40;
-/** The distances from the first node's center to the right and bottom edges. */
-const INSET = { x: 30, y: 36 };
+/** The distances from the first node's center to the edges of its corner. */
+const INSET = { x: 33, y: 38 };
+
+interface RemovedNodesProps {
+  readonly names: readonly string[];
+  readonly layout: LabLayout;
+}
 
 /** The nodes that have left the cluster, as outlines in a corner that the ring leaves free. */
-export function RemovedNodes({ names }: { readonly names: readonly string[] }): ReactNode {
-  const { width, height } = useSceneBox();
+export function RemovedNodes({ names, layout: { ring, seats } }: RemovedNodesProps): ReactNode {
   if (names.length === 0) return null;
+  // A triangle fills the lower corners.
+  const [edge, inward] = seats.length === 3 ? [ring.y, 1] : [ring.y + ring.height, -1];
   return (
-    <g style={placed(width - INSET.x, height - INSET.y)}>
-      <Label x={0} y={RADIUS + 2} anchor="middle" edge="top" size={0} tone="quiet">
+    <g style={placed(ring.width - INSET.x, edge + inward * INSET.y)}>
+      <Label x={0} y={-inward * (INSET.y - 9)} anchor="middle" size={0} tone="quiet">
         <span aria-hidden="true">Removed</span>
       </Label>
       {names.map((name, at) => (
-        <RemovedNode key={name} name={name} y={-at * PITCH} />
+        <RemovedNode key={name} name={name} y={inward * at * PITCH} />
       ))}
     </g>
   );

@@ -98,7 +98,7 @@ function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode
             {...{ seat, layout, partition, isReplica }}
           />
         ))}
-        <RemovedNodes names={removed} />
+        <RemovedNodes names={removed} layout={layout} />
         {canCut ? <CutGesture seats={layout.seats} names={names} /> : null}
       </Drawing>
       <Traffic layout={layout} names={names} clients={ends} isForClients={isReplica} />

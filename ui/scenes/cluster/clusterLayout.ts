@@ -12,11 +12,7 @@ export interface Seat extends End {
   readonly side: "left" | "right" | "above" | "below";
   readonly labelWidth: number;
   /** Moves a label above or below the node away from the middle of the ring. */
-  readonly labelShift?: {
-    readonly x: number;
-    readonly anchor: "start" | "end";
-    readonly within: readonly [left: number, right: number];
-  };
+  readonly labelShift?: { readonly anchor: "start" | "end" };
 }
 
 export interface RingLayout {
@@ -137,6 +133,7 @@ export function labLayout(width: number, height: number, contents: LabContents):
   const isStacked = width < WIDE_FROM && (isFew ? !isSmall && ring.height > 200 : !isLow);
   const isTight = isLow && !isFew && !isMany;
   const buttonHeight = isLow && isStacked ? 0 : isTight ? TIGHT_OVERHANG : BUTTON_HEIGHT;
+  const inset = width < 320 ? 0 : MARGIN;
   const largest = (isFew ? 37 : isMany ? 21 : 28) * (isSmall && isFew ? 0.63 : 1);
   const layout = seated(ring, box.text, {
     nodeCount,
@@ -145,10 +142,11 @@ export function labLayout(width: number, height: number, contents: LabContents):
     labelHeight: (isMany ? line : 2 * line) + buttonHeight,
     labelRise: isLow && isMany ? line / 2 : line,
     // Only the stage is this narrow, where full-width labels would leave no room for the nodes.
-    labelWidth: (width < 320 ? 5.4 : 7.4) * box.text,
+    labelWidth: (width < 320 ? 5.4 : 7.4) * box.text + (isFew ? inset : 0),
+    inset,
     isStacked: (at) => (at === 0 ? isMany || (isStacked && nodeCount > 4) : isStacked),
     stackedWidth: 9 * box.text,
-    stackedMargin: isFew ? 0.23 * width : Math.max(4.4 * box.text, 0.155 * width),
+    stackedMargin: isFew ? 0.23 * width : Math.max((isMany ? 6.6 : 4.4) * box.text, 0.155 * width),
     spanMax: width * (!isFew ? 0.74 : isSmall ? 0.28 : 0.54),
   });
   const seats = isMany ? layout.seats.map((seat) => withOuterLabel(seat, width)) : layout.seats;
@@ -159,12 +157,9 @@ export function labLayout(width: number, height: number, contents: LabContents):
 function withOuterLabel(seat: Seat, width: number): Seat {
   const outward = Math.sign(seat.x - Math.round(width / 2));
   if (outward === 0 || seat.side === "left" || seat.side === "right") return seat;
-  const labelShift = {
-    x: -0.5 * outward * seat.gap,
-    anchor: outward > 0 ? "start" : "end",
-    within: [2 - seat.x, width - seat.x - 2],
-  } as const;
-  return { ...seat, labelShift };
+  const labelShift = { anchor: outward > 0 ? "start" : "end" } as const;
+  const room = (outward > 0 ? width - seat.x : seat.x) - 4;
+  return { ...seat, labelShift, labelWidth: Math.min(seat.labelWidth, room) };
 }
 
 interface Seating extends Pick<RingLayout, "radius" | "labelRise" | "lineCount"> {
@@ -172,6 +167,8 @@ interface Seating extends Pick<RingLayout, "radius" | "labelRise" | "lineCount">
   readonly labelHeight: number;
   /** The room to leave for a label beside a node. */
   readonly labelWidth: number;
+  /** The room that such a label leaves free at the edge. */
+  readonly inset?: number;
   /** Whether a node's label is above or below it. */
   readonly isStacked: (at: number) => boolean;
   readonly stackedWidth: number;
@@ -183,7 +180,7 @@ interface Seating extends Pick<RingLayout, "radius" | "labelRise" | "lineCount">
 
 /** Places the first node at the top and the others clockwise. */
 function seated(ring: Area, em: number, seating: Seating): RingLayout {
-  const { nodeCount, labelHeight, labelRise, lineCount, isStacked } = seating;
+  const { nodeCount, labelHeight, labelRise, lineCount, isStacked, inset = 0 } = seating;
   // Negative angles on the left make both sides round alike.
   const turnOf = (at: number): number =>
     (2 * Math.PI * (2 * at > nodeCount ? at - nodeCount : at)) / nodeCount;
@@ -211,7 +208,8 @@ function seated(ring: Area, em: number, seating: Seating): RingLayout {
       return { ...center, side, labelWidth: seating.stackedWidth };
     }
     const side = Math.sin(turn) < -0.01 ? "left" : "right";
-    return { ...center, side, labelWidth: (side === "left" ? x : ring.width - x) - outline - gap };
+    const room = side === "left" ? x : ring.width - x;
+    return { ...center, side, labelWidth: room - outline - gap - inset };
   });
   return { ring, seats, radius, outline, labelRise, lineCount };
 }
