@@ -1,6 +1,6 @@
 import { capitalize } from "@chronik/core/base";
 import type { DiskBytesView, DiskFieldView, DiskItemView } from "@chronik/core/view";
-import { useState } from "react";
+import { memo, useState } from "react";
 import type { KeyboardEvent, ReactNode } from "react";
 import { useAct, useNodeId, useView } from "../../pageContext.ts";
 import { bytesText } from "../../shared/timeText.ts";
@@ -11,16 +11,22 @@ import { keyOf } from "../../shared/keys.ts";
 
 const NO_BYTES: DiskBytesView = { hex: "", hiddenBytes: 0, fields: [] };
 
+/** The selected item; `byte` is an offset within it. */
+export interface Picked {
+  readonly id: string;
+  readonly byte: number | null;
+}
+
 interface BytesProps {
   readonly node: string;
   readonly item: DiskItemView;
   /** The selected byte's offset within the item. */
   readonly selected: number | null;
-  readonly onSelect: (byte: number) => void;
+  readonly onPick: (picked: Picked) => void;
 }
 
 /** One record's bytes, and its decoded fields in the same colors. */
-export function Bytes({ node, item, selected, onSelect }: BytesProps): ReactNode {
+export const Bytes = memo(function Bytes({ node, item, selected, onPick }: BytesProps): ReactNode {
   const { hex, fields, hiddenBytes } = useView(
     ({ world }) => world?.diskBytes[item.id] ?? NO_BYTES,
   );
@@ -58,7 +64,7 @@ export function Bytes({ node, item, selected, onSelect }: BytesProps): ReactNode
                     className={`${paint(fieldOf[at])}${at < item.durableBytes ? "" : " is-unsynced"}`}
                     tabIndex={at === (selected ?? 0) ? 0 : -1}
                     aria-selected={at === selected}
-                    onFocus={() => onSelect(at)}
+                    onFocus={() => onPick({ id: item.id, byte: at })}
                     onPointerEnter={() => setHovered(fieldOf[at])}
                   >
                     {byte}
@@ -86,12 +92,12 @@ export function Bytes({ node, item, selected, onSelect }: BytesProps): ReactNode
       </div>
     </div>
   );
-}
+});
 
 const isFraming = ({ role }: DiskFieldView): boolean => role === "frame" || role === "checksum";
 
 /** The record's name and state, and the button that corrupts it. */
-function Summary({ node, item, selected }: Omit<BytesProps, "onSelect">): ReactNode {
+function Summary({ node, item, selected }: Omit<BytesProps, "onPick">): ReactNode {
   const act = useAct();
   const id = useNodeId(node);
   const { file, position, sizeBytes, kind, state } = item;

@@ -1,17 +1,12 @@
 import type { DiskItemView, DiskView } from "@chronik/core/view";
-import { useCallback, useState } from "react";
+import { useCallback, useEffect, useRef, useState } from "react";
 import type { ReactNode } from "react";
 import { useAct, useNodeId, useView } from "../../pageContext.ts";
 import { useDetails } from "../../shared/hooks/useDetails.ts";
 import { Bytes } from "./Bytes.tsx";
+import type { Picked } from "./Bytes.tsx";
 import { Files } from "./Files.tsx";
 import { Records } from "./Records.tsx";
-
-/** The selected item; `byte` is an offset within it. */
-interface Picked {
-  readonly id: string;
-  readonly byte: number | null;
-}
 
 /** A node's files, and its write-ahead log byte by byte. */
 export function DiskContents({ node }: { readonly node: string }): ReactNode {
@@ -20,11 +15,13 @@ export function DiskContents({ node }: { readonly node: string }): ReactNode {
   /** The offset in the last log file at which a power loss is previewed, or null. */
   const [cutAt, setCutAt] = useState<number | null>(null);
   const pickRecord = useCallback((id: string) => setPicked({ id, byte: null }), []);
+  const newest = useReadable(disk?.items.at(-1)?.id);
   useDetails("disk", node);
   useDetails("cutAt", cutAt);
   if (disk === undefined) return <p className="quiet">Reading the disk…</p>;
   const items = itemsOf(disk);
-  const shown = items.find(({ id }) => id === picked?.id) ?? disk.unreadable ?? items.at(-1);
+  const pinned = items.find(({ id }) => id === picked?.id) ?? disk.unreadable;
+  const shown = pinned ?? items.find(({ id }) => id === newest) ?? items.at(-1);
   const last = disk.segments.at(-1);
   /** Also selects the last byte that would survive. */
   const tryCut = (atByte: number): void => {
@@ -59,6 +56,7 @@ export function DiskContents({ node }: { readonly node: string }): ReactNode {
             items={items}
             earlierCount={disk.earlierCount}
             selected={shown.id}
+            isPinned={pinned !== null}
             keptUntil={cutAt === null ? Infinity : (disk.cut?.lastSequence ?? Infinity)}
             onSelect={pickRecord}
           />
@@ -66,12 +64,31 @@ export function DiskContents({ node }: { readonly node: string }): ReactNode {
             node={node}
             item={shown}
             selected={shown.id === picked?.id ? picked.byte : null}
-            onSelect={(byte) => setPicked({ id: shown.id, byte })}
+            onPick={setPicked}
           />
         </>
       )}
     </>
   );
+}
+
+/** Bytes that change more often cannot be read, and are the costliest part of the scene. */
+const READABLE_MS = 1_000;
+
+/** Follows `id`, but during playback keeps each value for `READABLE_MS`. */
+function useReadable(id: string | undefined): string | undefined {
+  const isPlaying = useView(({ playback: { mode } }) => mode === "live" || mode === "replaying");
+  const [kept, setKept] = useState(id);
+  const untilMs = useRef(0);
+  useEffect(() => {
+    if (id === kept) return undefined;
+    const timer = setTimeout(() => {
+      untilMs.current = performance.now() + READABLE_MS;
+      setKept(id);
+    }, untilMs.current - performance.now());
+    return () => clearTimeout(timer);
+  }, [id, kept]);
+  return isPlaying ? kept : id;
 }
 
 /** A corrupt item that precedes the listed items is added at the front. */

@@ -2,8 +2,11 @@ import type { DiskItemView } from "@chronik/core/view";
 import { memo, useLayoutEffect, useRef } from "react";
 import type { KeyboardEvent, ReactNode } from "react";
 import { useBrush } from "../../shared/brush.ts";
+import { countText } from "../../shared/countText.ts";
 import { Cell } from "../marks/Cell.tsx";
 import type { CellLook } from "../marks/Cell.tsx";
+import { ShapeText } from "../marks/Label.tsx";
+import { hueStyle } from "../marks/paint.ts";
 import type { Hue } from "../marks/paint.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { keyOf } from "../../shared/keys.ts";
@@ -12,6 +15,8 @@ interface RecordsProps {
   readonly items: readonly DiskItemView[];
   readonly earlierCount: number;
   readonly selected: string;
+  /** Whether the selection stays on one record, instead of following the newest. */
+  readonly isPinned: boolean;
   /** The last record that survives the previewed power loss. */
   readonly keptUntil: number;
   /** Must keep its identity, or every cell renders again. */
@@ -23,16 +28,16 @@ export function Records({
   items,
   earlierCount,
   selected,
+  isPinned,
   keptUntil,
   onSelect,
 }: RecordsProps): ReactNode {
   const strip = useRef<HTMLDivElement>(null);
-  // The newest record is in view anyway, and measuring would cost a layout for every write.
-  const older = selected === items.at(-1)?.id ? null : selected;
+  const pinned = isPinned ? selected : null;
   useLayoutEffect(() => {
-    const cell = older && strip.current?.querySelector<HTMLElement>("[aria-selected=true]");
+    const cell = pinned && strip.current?.querySelector("[aria-selected=true]");
     if (cell) showSideways(cell, strip.current!);
-  }, [older]);
+  }, [pinned]);
   const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
     const step = { ArrowLeft: -1, ArrowRight: 1 }[keyOf(event)];
     if (step === undefined) return;
@@ -86,7 +91,8 @@ const Record = memo(function Record({
   const { small } = useSceneBox();
   const { lit, brush } = useBrush(item.ref ?? `disk:${item.id}`);
   const size = { width: 3.3 * small, height: 2.3 * small };
-  const text = item.kind === "entry" ? String(item.index) : WORDS[item.kind];
+  const text = item.kind === "entry" ? countText(item.index) : WORDS[item.kind];
+  const hue = hueOf(item);
   const look = isLost ? "empty" : lookOf(item);
   return (
     <div
@@ -97,8 +103,17 @@ const Record = memo(function Record({
       onFocus={() => onSelect(item.id)}
       onClick={() => onSelect(item.id)}
     >
-      <svg className={lit ? "is-lit" : undefined} {...size} {...brush}>
-        <Cell x={0} y={0} {...size} look={look} hue={hueOf(item)} text={text} textSize={small} />
+      <svg
+        className={`mark-cell is-${look}${lit ? " is-lit" : ""}`}
+        style={hueStyle(hue)}
+        {...size}
+        {...brush}
+      >
+        <Cell x={0} y={0} {...size} look={look} hue={hue} />
+        {/* These words always fit, and the cell's own label costs several times as much to paint. */}
+        <ShapeText x={size.width / 2} y={size.height / 2} size={small} isStrong>
+          {text}
+        </ShapeText>
       </svg>
     </div>
   );
