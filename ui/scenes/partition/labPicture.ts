@@ -59,6 +59,9 @@ function lagOf(log: ReplicaLogView, { world, partition }: Subject): Phrase[] {
   return [distance, phrase("quiet", `last fetch ${ago}`, `fetch ${ago}`)];
 }
 
+/** No cell has room for a longer value, so trying it would only cost a layout. */
+const VALUE_MAX = 15;
+
 function withRecordDetails(cell: CellPicture, log: ReplicaLogView, partition: string): CellPicture {
   const record = log.records.find(({ offset }) => offset === cell.offset);
   if (record === undefined) return cell;
@@ -67,7 +70,7 @@ function withRecordDetails(cell: CellPicture, log: ReplicaLogView, partition: st
   return {
     ...cell,
     look: !log.alive && cell.look === "solid" ? "pale" : cell.look,
-    note: cell.note || (key === "" ? "" : `= ${value}`),
+    note: cell.note || (key === "" || value.length > VALUE_MAX ? "" : `= ${value}`),
     details: { ref: `record:${partition}:${offset}`, title },
   };
 }

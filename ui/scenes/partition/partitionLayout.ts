@@ -114,7 +114,7 @@ export function partitionLayout(box: SceneBox, picture: PartitionPicture): Parti
 }
 
 /** The horizontal positions, which do not depend on the level of detail. */
-function across(box: SceneBox, { endOffset, isLab }: PartitionPicture) {
+function across(box: SceneBox, { endOffset, isLab, producer }: PartitionPicture) {
   const { width, text: em } = box;
   const hasColumn = width >= COLUMN_MIN_EM * em;
   const hasLabelsBeside = width >= LABELS_BESIDE_MIN_EM * em;
@@ -125,7 +125,9 @@ function across(box: SceneBox, { endOffset, isLab }: PartitionPicture) {
   const left = hasLabelsBeside ? labelX + 8.7 * em : 6.2 * em;
   const right = width - 0.6 * em;
   const lagWidth = isLab && right - left >= 2.4 * LAG_EM * em ? LAG_EM * em : 0;
-  const logs = columnsOf(box, [left, right - lagWidth], endOffset, lagWidth > 0 ? 4 : 5);
+  // Under a running producer, the cells start at their final width instead of shrinking with every record.
+  const least = isLab && producer.counts.length > 0 ? Infinity : lagWidth > 0 ? 4 : 5;
+  const logs = columnsOf(box, [left, right - lagWidth], endOffset, least);
   const columns = { ...logs, count: logs.count + Math.floor(lagWidth / logs.pitch) };
   return { hasColumn, bandX, nodeMax, nodeX, labelX, hasLabelsBeside, columns, lagWidth };
 }

@@ -4,6 +4,7 @@ import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
 import { Cell } from "../marks/Cell.tsx";
 import { Fitting, Label, Line, ShapeText } from "../marks/Label.tsx";
+import { placed } from "../marks/paint.ts";
 import type { Hue } from "../marks/paint.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { cellX, isInside, middleX, offsetsOf } from "./layout.ts";
@@ -117,6 +118,9 @@ interface CellsProps {
   readonly outlinedTo?: number;
 }
 
+/** A row starts again after so many offsets, because browsers draw large coordinates imprecisely. */
+const STRIP_OFFSETS = 1_000;
+
 export const Cells = memo(function Cells({
   cells,
   columns,
@@ -124,8 +128,11 @@ export const Cells = memo(function Cells({
   height,
   outlinedTo = 0,
 }: CellsProps): ReactNode {
+  // The cells keep their places in a group that slides, because one transition is cheaper than one per cell.
+  const { first, pitch } = columns;
+  const origin = first - (first % STRIP_OFFSETS);
   const areaOf = (offset: number): Area => ({
-    x: cellX(columns, offset),
+    x: cellX(columns, first) + (offset - origin) * pitch,
     y,
     width: columns.cellWidth,
     height,
@@ -133,7 +140,7 @@ export const Cells = memo(function Cells({
   const lastOffset = cells.at(-1)?.offset ?? -1;
   const vacant = offsetsOf(columns).filter((offset) => offset > lastOffset && offset < outlinedTo);
   return (
-    <>
+    <g className="mark-moves" style={placed((origin - first) * pitch, 0)}>
       {vacant.map((offset) => (
         <Cell key={offset} {...areaOf(offset)} look="empty" hue="record" />
       ))}
@@ -150,7 +157,7 @@ export const Cells = memo(function Cells({
             />
           </g>
         ))}
-    </>
+    </g>
   );
 }, isEqual);
 
