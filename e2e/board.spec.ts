@@ -1,4 +1,6 @@
+import type { Locator } from "@playwright/test";
 import { expect, test } from "./cluster.ts";
+import { runInPalette } from "./input.ts";
 
 test("the board shows a failover in every row and column, and arrow keys reach its objects", async ({
   cluster,
@@ -24,10 +26,11 @@ test("the board shows a failover in every row and column, and arrow keys reach i
   await expect(whys).toHaveCount(0);
   await column("orders-0").getByText("Out of ISR").hover();
   await expect(whys).toHaveAccessibleName(/^Why\? orders-0 on n2: /);
-  await expect(cluster.region("Log")).toContainText("term 2");
+  await expect(cluster.logRow("n1")).toContainText("2no-op");
 
   await page.getByRole("button", { name: "Log of n1" }).focus();
-  await page.keyboard.press("End");
+  await page.keyboard.press("ArrowRight");
+  await page.keyboard.press("ArrowDown");
   await expect(cluster.region("Ready").getByRole("button", { name: / of n1, / })).toBeFocused();
   await page.keyboard.press("Enter");
   await expect(page).toHaveURL(/select=ready(:|%3A)n1/);
@@ -45,49 +48,114 @@ test("a column marks the records that it has no room for", async ({ cluster }) =
   }
   await expect(piles).toHaveText(["b", "b", "b"]);
   await expect(piles.first()).toHaveAttribute("title", "offset 1: b=v; earlier records: 1");
-  await expect(column.getByText("…")).toBeVisible();
 });
 
-test("the board names the entries of a failover, and links each to what it changed", async ({
+const boxOf = async (element: Locator) => (await element.boundingBox())!;
+
+test("a failover has a cell for each entry, and an arrow from the former leader until the next action", async ({
   cluster,
   page,
 }) => {
   await cluster.open("?seed=1042&paused=1");
-  const entries = page.getByRole("group", { name: "Newest entries" }).getByRole("img");
   const tags = cluster.region("Partitions").getByRole("img", { name: /^Entry \d+ set / });
-  const link = page.locator(".board-link > path");
-  await expect(entries).toHaveCount(0);
+  const link = page.locator(".link-line");
   await expect(tags).toHaveCount(0);
 
   await cluster.kill("n1");
   await cluster.runFor(5);
-  await expect(entries).toHaveText([/Fence n1/, /orders-0: leader n2/, /Three ISRs without n1/]);
-  await expect(cluster.logRow("n2")).toContainText("1earlier1fence1leader1ISR");
-  await expect(tags).toHaveCount(4);
-  // A folded cell keeps its entries in order, and is named after the last one.
-  await expect(cluster.entries("n2").nth(-2)).toHaveAccessibleName(/^entry 15 /);
-  await expect(cluster.entries("n2").last()).toHaveText("1ISR");
+  const cells = ["fencen1", "leaderorders-0", "ISRorders-1", "ISRorders-2", "ISRorders-0"];
+  await expect(cluster.logRow("n2")).toContainText(["", "earlier", ...cells].join("1"));
+  await expect(tags).toHaveAccessibleName("Entry 13 set the leader of orders-0");
+  const entry = await boxOf(cluster.logRow("n2").getByRole("img", { name: /^entry 13 / }));
+  const ready = await boxOf(cluster.region("Ready").getByRole("button", { name: / of n2, / }));
+  const [tag, line] = [await boxOf(tags), await boxOf(link)];
+  expect(Math.abs(line.x - entry.x - entry.width / 2)).toBeLessThan(5);
+  expect(Math.abs(line.x + line.width - tag.x)).toBeLessThan(5);
+  expect(ready.y).toBeGreaterThan(entry.y + entry.height);
+  expect(ready.y).toBeGreaterThan(line.y + line.height);
+  const former = page.locator(".board-replica.was-leader");
+  await expect(former).toHaveText("n1");
+  expect(tag.y).toBeGreaterThan((await boxOf(former)).y);
+  expect(tag.y).toBeLessThan((await boxOf(page.locator(".board-replica.is-new"))).y);
 
-  const entry = cluster.logRow("n2").getByRole("img", { name: /^entry 13 / });
-  const tag = tags.first();
-  await expect(tag).toHaveAccessibleName("Entry 13 set the leader of orders-0");
-  for (const point of [() => entry.hover(), () => tag.focus()]) {
-    await page.mouse.move(0, 0);
-    await expect(link).toHaveCount(0);
-    await point();
-    await expect(link).toHaveAttribute("d", /^M/);
-    const [from, to, line] = await Promise.all([entry, tag, link].map((one) => one.boundingBox()));
-    expect(Math.abs(line!.x - from!.x - from!.width / 2)).toBeLessThan(5);
-    expect(Math.abs(line!.x + line!.width - to!.x)).toBeLessThan(60);
-  }
+  // A hovered entry takes the link.
+  await cluster.entries("n2").nth(-2).hover();
+  await expect.poll(async () => (await boxOf(link)).width).toBeGreaterThan(line.width + 50);
+
+  await page.goto(await cluster.link());
+  await expect(former).toHaveText("n1");
+  await cluster.produce({ partition: "orders-0", key: "a", value: "v" });
+  await cluster.runFor(1);
+  await expect(former).toHaveCount(0);
+  await expect(tags).toHaveCount(0);
+  await expect(link).toHaveCount(0);
 });
 
-test("a compact board leaves the explanation of a change to the headline", async ({ cluster }) => {
+test("a restarted node's missed entries and records are marked", async ({ cluster, page }) => {
+  await cluster.open("?seed=1042&paused=1");
+  await cluster.produce({ partition: "orders-0", key: "a", value: "v" });
+  await cluster.runFor(1);
+  await cluster.kill("n3");
+  await cluster.runFor(5);
+  await cluster.produce({ partition: "orders-0", key: "b", value: "v" });
+  await cluster.runFor(1);
+  await cluster.restart("n3");
+  await cluster.runFor(3);
+  const marks = page.getByRole("img", { name: / caught up on / });
+  await expect(marks).toHaveText(["+5", "+1"]);
+  await expect(marks.first()).toHaveAccessibleName("n3 caught up on entries 12 to 16");
+  const [frame, record] = [
+    await boxOf(marks.last()),
+    await boxOf(page.getByTitle("offset 1: b=v").last()),
+  ];
+  expect(Math.abs(frame.x + frame.width / 2 - record.x - record.width / 2)).toBeLessThan(2);
+  expect(frame.width).toBeLessThan(record.width * 1.5);
+});
+
+test("a new node, a moved replica and a deleted topic are each marked", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?seed=1042&paused=1");
+  const outlines = page.locator(".board-replica.is-gone");
+  await runInPalette(page, "Add a node");
+  await cluster.runFor(3);
+  await expect(page.getByRole("img", { name: "n4 was added" })).toBeVisible();
+
+  await cluster.command("reassign orders-0 1,2,4");
+  await cluster.runFor(3);
+  await expect(outlines).toHaveText(["n3"]);
+  await expect(page.getByRole("img", { name: /set the replicas of orders-0$/ })).toBeVisible();
+  await expect(page.getByRole("img", { name: "n4 was added" })).toHaveCount(0);
+
+  await runInPalette(page, "Delete topic orders");
+  await cluster.runFor(1);
+  await expect(page.getByRole("img", { name: /^Entry \d+ deleted orders-\d$/ })).toHaveCount(3);
+  await expect(outlines).toHaveCount(9);
+  await expect(cluster.partition("orders-0")).toHaveCount(0);
+});
+
+test("the board keeps drawing records while a group runs, and folds the internal topics", async ({
+  cluster,
+}) => {
+  await cluster.open("?scenario=five-brokers&paused=1");
+  await runInPalette(cluster.page, /Start a producer for orders/, "Start a producer for orders");
+  await runInPalette(cluster.page, /Start a consumer for orders/, "Start a consumer for orders");
+  await cluster.runFor(4);
+  const partitions = cluster.region("Partitions");
+  await expect(partitions.getByTitle(/^offset \d+: k\d+=/).first()).toBeVisible();
+  const internal = partitions.getByRole("group", { name: "Internal topics" });
+  await expect(internal.locator(".board-replica")).toHaveCount(5);
+  await cluster.partition("__consumer_offsets-1").click();
+  await expect(cluster.page).toHaveURL(/__consumer_offsets-1/);
+});
+
+test("a narrow column leaves the explanation of a change to the headline", async ({ cluster }) => {
   await cluster.open("?scenario=five-brokers&paused=1");
   await cluster.kill("n1");
-  await cluster.runFor(2.5);
+  await cluster.runFor(4);
   const partitions = cluster.region("Partitions");
   await cluster.page.mouse.move(0, 0);
-  await expect(partitions.getByText("out of ISR")).toBeVisible();
+  await expect(partitions.getByText("2/3").first()).toBeVisible();
   await expect(partitions.getByRole("button", { name: /^Why\?/ })).toHaveCount(0);
 });

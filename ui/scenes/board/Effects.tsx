@@ -4,6 +4,7 @@ import type { CSSProperties, ReactNode } from "react";
 import { useView } from "../../pageContext.ts";
 import { useBrush } from "../../shared/brush.ts";
 import { countText } from "../../shared/countText.ts";
+import type { Size } from "../../shared/hooks/useSize.ts";
 import { linkedIndex, linkPath, nearestCopy } from "./changes.ts";
 import type { Box, Shift } from "./changes.ts";
 import { brushedEntry } from "./marks.tsx";
@@ -100,36 +101,36 @@ export function NodeBand({ node, at }: { readonly node: string; readonly at: num
   ) : null;
 }
 
-/**
- * One line from an entry to what it changed. Each render measures it, so it renders only if an end may have moved.
- * `sizes` changes with the board's.
- */
-export const EffectLink = memo(function EffectLink({
-  sizes,
-}: {
-  readonly sizes: string;
-}): ReactNode {
+/** One line from an entry to what it changed. Each render measures it, so it renders only if an end may have moved. */
+export const EffectLink = memo(function EffectLink({ width, height }: Size): ReactNode {
   const index = useView((state) => linkedIndex(state.world?.log.recent, brushedEntry(state)));
   useView(({ world }) => index > 0 && world?.log);
   useView(({ world }) => index > 0 && world && layoutOf(world));
   const drawing = useRef<SVGSVGElement>(null);
   useLayoutEffect(() => {
-    const [frame, line] = drawing.current?.children ?? [];
-    const grid = line?.closest<HTMLElement>(".board-grid");
-    if (!frame || !line || !grid) return;
+    const paths = [...(drawing.current?.children ?? [])];
+    const grid = drawing.current?.closest<HTMLElement>(".board-grid");
+    if (!grid) return;
     const draw = (): void => {
-      const paths = measuredPaths(grid, index);
-      frame.setAttribute("d", paths?.frame ?? "");
-      line.setAttribute("d", paths?.line ?? "");
+      const shapes = measuredPaths(grid, index);
+      paths.forEach((path, at) => path.setAttribute("d", shapes[at] ?? ""));
     };
     draw();
     grid.addEventListener("scroll", draw, true);
     return () => grid.removeEventListener("scroll", draw, true);
   });
   return index === 0 ? null : (
-    <svg key={index} data-sizes={sizes} ref={drawing} className="board-link" aria-hidden="true">
-      <path />
-      <path />
+    <svg
+      key={index}
+      width={width}
+      height={height}
+      ref={drawing}
+      className="board-link"
+      aria-hidden="true"
+    >
+      <path className="link-halo" />
+      <path className="link-frame" />
+      <path className="link-line" />
     </svg>
   );
 });
@@ -141,11 +142,11 @@ const layoutOf = ({ logs, partitionNames }: WorldView): string =>
     partitionNames.length,
   ].join();
 
-/** Null if an end is not on the screen. */
-function measuredPaths(grid: HTMLElement, index: number): Record<"frame" | "line", string> | null {
+/** The shapes of the link's three paths; none if an end is not on the screen. */
+function measuredPaths(grid: HTMLElement, index: number): readonly string[] {
   const effects = grid.querySelectorAll(`[data-effect="${index}"]`);
   const effect = [...effects].find((one) => one.matches(".board-tag")) ?? effects[0];
-  if (effect === undefined) return null;
+  if (effect === undefined) return [];
   const origin = grid.getBoundingClientRect();
   // The stage scales the board.
   const scale = origin.width / grid.offsetWidth;
@@ -159,16 +160,15 @@ function measuredPaths(grid: HTMLElement, index: number): Record<"frame" | "line
     };
   };
   const [target, visible] = [boxOf(effect), boxOf(effect.closest(".board-columns")!)];
-  if (target.right < visible.left || target.left > visible.right) return null;
+  if (target.right < visible.left || target.left > visible.right) return [];
   const copies = [...grid.querySelectorAll<HTMLElement>(".board-row:not(.is-down) [data-to]")]
     .filter(({ dataset }) => Number(dataset["from"]) <= index && index <= Number(dataset["to"]))
     .filter((cell) => !cell.matches(".is-stranded"))
     .map((cell) => ({ cell: boxOf(cell), row: boxOf(cell.closest(".board-row")!) }));
   const copy = nearestCopy(copies, target);
-  if (copy === undefined) return null;
+  if (copy === undefined) return [];
   const { left, right, top, bottom } = copy.cell;
-  return {
-    frame: `M${left - 1.5} ${top - 2}H${right + 1.5}V${bottom + 2}H${left - 1.5}z`,
-    line: linkPath(copy, (copy.row.right + visible.left) / 2, target),
-  };
+  const frame = (out: number): string =>
+    `M${left - out} ${top - out}H${right + out}V${bottom + out}H${left - out}z`;
+  return [frame(0), frame(2), linkPath(copy, (copy.row.right + visible.left) / 2, target)];
 }

@@ -27,7 +27,7 @@ type Detail = (typeof DETAILS)[number][0];
 const SIZES = [
   { from: 104, pad: 8, mark: 26, record: 27 },
   { from: 64, pad: 3, mark: 20, record: 17 },
-  { from: 40, pad: 2, mark: 18, record: 13 },
+  { from: 40, pad: 2, mark: 18, record: 12 },
   { from: 0, pad: 1, mark: 11, record: 8 },
 ] as const;
 
