@@ -29,8 +29,8 @@ test("the board shows a failover in every row and column, and arrow keys reach i
   await expect(cluster.logRow("n1")).toContainText("2no-op");
 
   await page.getByRole("button", { name: "Log of n1" }).focus();
-  await page.keyboard.press("ArrowRight");
   await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("ArrowRight");
   await expect(cluster.region("Ready").getByRole("button", { name: / of n1, / })).toBeFocused();
   await page.keyboard.press("Enter");
   await expect(page).toHaveURL(/select=ready(:|%3A)n1/);

@@ -15,7 +15,6 @@ test("at every width, all controls are clickable and text fields are readable", 
   cluster,
   page,
 }) => {
-  await page.addInitScript(keepToasts);
   await cluster.open();
   await cluster.createTopic({
     topic: LONG_NAME,
@@ -33,10 +32,6 @@ test("at every width, all controls are clickable and text fields are readable", 
   await cluster.pauseTime();
   const faults: string[] = [];
   for (const [width, height] of SIZES) {
-    // On a phone, a toast covers the suggestion until it is dismissed.
-    const dismiss = page.getByRole("button", { name: "Dismiss" });
-    await expect(dismiss).toBeVisible();
-    if (width < 760) await dismiss.click();
     await page.setViewportSize({ width, height });
     for (const panel of [...PANELS, "Scene"] as const) {
       if (panel === "Scene") {
@@ -57,13 +52,6 @@ test("at every width, all controls are clickable and text fields are readable", 
   }
   expect(faults).toEqual([]);
 });
-
-/** Runs in the page. A toast leaves after 8 s, so the machine's speed would decide which widths are tested with it. */
-function keepToasts(): void {
-  globalThis.setTimeout = new Proxy(setTimeout, {
-    apply: (start, _, given) => (given[1] === 8_000 ? 0 : Reflect.apply(start, globalThis, given)),
-  });
-}
 
 /**
  * Runs in the page. Reports controls that cannot be clicked at any scroll position, and text fields narrower

@@ -77,7 +77,7 @@ function step(stage: ReadyStageView): ReactNode {
         <span className={classes("loop-message cut-short", item.held && "is-held")}>
           <span className="loop-noun">{noun}</span>
           {subject}
-          {item.held ? <span className="loop-extra">, held</span> : null}
+          {item.held ? <span className="loop-noun"> held</span> : null}
         </span>
       )}
     </span>
