@@ -73,8 +73,6 @@ export interface PageState {
   readonly recordDraft: RecordDraft;
   /** The branch being compared with the current one, or null. */
   readonly comparison: ComparisonState | null;
-  /** The state that Metrics compares with unless a branch is compared; null until Metrics first opens in a run. */
-  readonly baseline: ComparedWorld | null;
   /** The open lesson, or null. */
   readonly lesson: LessonState | null;
   /** Null outside the stage, and until its run has opened. */
@@ -275,7 +273,6 @@ export type Intent =
   /** Cancels a long replay and leaves the playhead where it is. */
   | { readonly kind: "cancelSeek" }
   | { readonly kind: "finishMotion" }
-  | { readonly kind: "resetBaseline" }
   | { readonly kind: "compare"; readonly branch: string | null }
   /** Opens a built-in scenario. `openRun` reopens the cluster with other options. */
   | { readonly kind: "openScenario"; readonly name: string }

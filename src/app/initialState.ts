@@ -73,7 +73,6 @@ export function runState(loaded: Loaded | null): Required<Omit<PageState, Lastin
     cutDraft: null,
     recordDraft: { key: null, value: null, acks: "all", via: "", byKey: null },
     comparison: null,
-    baseline: null,
     lesson: null,
     stage: null,
     report: null,

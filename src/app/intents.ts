@@ -110,8 +110,6 @@ function dispatch(intent: Intent, parts: IntentParts): void {
       player.compare(intent.branch);
       if (intent.branch !== null) showInLab({ kind: "compare" }, parts);
       return;
-    case "resetBaseline":
-      return store.change({ baseline: store.pending().world });
     case "setStepBy":
       return store.changePlayback({ stepBy: intent.unit });
     case "setAutoSlow":
