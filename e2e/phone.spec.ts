@@ -153,6 +153,17 @@ test("the client's line is a sentence that fits", async ({ cluster, page }) => {
   }
 });
 
+test("a small phone shows the whole line of a record that survived", async ({ cluster, page }) => {
+  await page.setViewportSize({ width: 360, height: 800 });
+  await cluster.open("?scenario=failover&paused=1");
+  await cluster.kill("n2");
+  await cluster.runFor(5);
+  const line = cluster.region("Requests").getByText("and now on 2 running nodes");
+  await expect(line).toBeInViewport({ ratio: 1 });
+  expect(await line.evaluate((one) => one.scrollHeight - one.clientHeight)).toBeLessThan(4);
+  await expect(page.getByRole("button", { name: "Try plain Raft" })).toBeInViewport({ ratio: 1 });
+});
+
 /** Runs in the page. Lists the pairs of elements that share more than an edge. */
 function overlapping(elements: readonly Element[]): string[] {
   return elements.flatMap((one, at) =>

@@ -37,7 +37,7 @@ test.each(["three-brokers", "failover"])("%s shows no line for its setup", async
 test("counts the running nodes that have a record, through its leader's failure", async () => {
   await open("failover");
   expect(lineAfter("Send a record to orders-1", "run for 1")).toBe("d is on 3 running nodes");
-  const survived = "d acknowledged by n2, and now on";
+  const survived = "d acknowledged by n2, and\nnow on";
   expect(lineAfter("Power off n2", "run for 5")).toBe(`${survived} 2 running nodes`);
   expect(lineAfter("Power off n1")).toBe(`${survived} 1 running node`);
   expect(lineAfter("Power off n3")).toBe(`${survived} no running node`);
@@ -46,7 +46,7 @@ test("counts the running nodes that have a record, through its leader's failure"
 test("shows the setup's record whose leader has failed", async () => {
   await open("failover");
   expect(lineAfter("Power off n2", "run for 5")).toBe(
-    "b acknowledged by n2, and now on 2 running nodes",
+    "b acknowledged by n2, and\nnow on 2 running nodes",
   );
 });
 

@@ -41,7 +41,7 @@ export function clientLine(state: PageState, request: RequestView): string {
   const copies = partition === undefined ? null : runningCopies(record, partition);
   if (partition === undefined || copies === null) return `acknowledged by ${to}`;
   const place = `on ${copies || "no"} running ${copies === 1 || copies === 0 ? "node" : "nodes"}`;
-  return isLedBy(to, partition) ? `is ${place}` : `acknowledged by ${to}, and now ${place}`;
+  return isLedBy(to, partition) ? `is ${place}` : `acknowledged by ${to}, and\nnow ${place}`;
 }
 
 const isLedBy = (node: string, { leader, leaderAlive }: PartitionView): boolean =>
