@@ -12,6 +12,7 @@ import {
   type Answer,
   answer,
   forgotten,
+  quoted,
   type Reasons,
   sentenceOf,
   tell,
@@ -279,7 +280,10 @@ function answerToEvent(past: Past, id: number, events: readonly EventView[]): An
     past.keeps("records", view.atUs) &&
     past.keeps("control", view.atUs)
   )
-    return answer("event", plainText(view.what), ownReasons(view));
+    return answer("event", `What happened at ${seconds(view.atUs)}?`, [
+      quoted(plainText(view.what)),
+      ownReasons(view)[0],
+    ]);
   const isOld =
     id <= (events.at(-1)?.id ?? Infinity) && !(past.keeps("records") && past.keeps("control"));
   if (event === null && view === undefined && !isOld) return null;

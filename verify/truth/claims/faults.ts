@@ -163,12 +163,11 @@ export const FAULT_CLAIMS: readonly Claim[] = [
     "<N> (?:is the Raft|still acts as) leader[^.;]*\\. It cannot reach a majority",
     (g, n) => !g.reachesMajority(n),
   ),
-  state(
-    "<N> cannot reach [^.]*\\. It is left with <D> of <D> voters",
-    (g, n, reached, all) =>
-      g.voters(n).length === all &&
-      g.voters(n).filter((one) => g.reaches(n, one)).length === reached,
-  ),
+  state("<N> cannot reach [^.]*\\. It is left with <D> of <D> voters", (g, n, reached, all) => {
+    // A node that is still starting knows no voters.
+    const voters = g.voters(g.voters(n).length > 0 ? n : g.bestInformed);
+    return voters.length === all && voters.filter((one) => g.reaches(n, one)).length === reached;
+  }),
   state("^Why can <N> not reach a majority", (g, n) => !g.reachesMajority(n)),
   state(
     "No node can reach a majority",

@@ -28,6 +28,11 @@ const isrChanged = (g: Ground, name: string | null, n: number, isJoining: boolea
       (one.from.length === 0 || has(one.from, n) !== isJoining),
   );
 
+/** A line about several nodes has the time of the last change. */
+const haveMoved = (g: Ground, name: string, nodes: number[], isJoining: boolean): boolean =>
+  nodes.some((n) => isrChanged(g, name, n, isJoining)) &&
+  nodes.every((n) => isrChanged(g.anyTime, name, n, isJoining));
+
 export const isUsers = ({ topic }: { readonly topic: string }): boolean => !topic.startsWith("__");
 
 /** The changes that commands of these kinds have made to the user's partitions since the last action, by partition. */
@@ -181,8 +186,8 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
   ),
 
   // ISRs.
-  record("<N> join(?:ed)? the ISR of <W>", (g, n, name) => isrChanged(g, name, n, true)),
-  record("<N> (?:left|leave) the ISR of <W>", (g, n, name) => isrChanged(g, name, n, false)),
+  record("<L> join(?:ed)? the ISR of <W>", (g, nodes, name) => haveMoved(g, name, nodes, true)),
+  record("<L> (?:left|leave) the ISR of <W>", (g, nodes, name) => haveMoved(g, name, nodes, false)),
   record("^<L> <W> <C> ISRs\\.", (g, nodes, verb, count) => {
     const changes = isrChanges(g, verb === "joined");
     return changes.length === count && changes.every((one) => areSame(one, nodes));

@@ -1,7 +1,8 @@
 /** The timers that hold up the cluster. */
+import type { NodeId } from "../../../core/base/ids.ts";
 import type { PartitionMetadata } from "../../../core/metadata/index.ts";
 import type { Ground } from "../ground.ts";
-import { ANY_NODE, has, nameOf } from "../ground.ts";
+import { ANY_NODE, nameOf } from "../ground.ts";
 import { state } from "./claim.ts";
 import type { Claim } from "./claim.ts";
 import { areAll, isUsers } from "./partitions.ts";
@@ -28,26 +29,30 @@ function awaitsSession(g: Ground, n: number): boolean {
   const since = g.find(g.leader, "roleChanged", { to: "leader" }).at(-1)?.id ?? 0;
   const ended = g.find(ANY_NODE, "brokerSessionEnded", ({ broker }) => broker === n).at(-1);
   const isOver =
-    ended !== undefined && ended.id > since && g.metadata?.nodes.get(n as never)?.isFenced;
+    ended !== undefined && ended.id > since && g.metadata?.nodes.get(n as NodeId)?.isFenced;
   return g.leader !== 0 && (!g.isActive(n) || !g.passes(n, g.leader)) && !isOver;
 }
 
-/** Whether a node leads a partition, or has yet to confirm a record that its leader has not acknowledged. */
+/** Whether a node leads a partition, or has yet to confirm one of its records for which a leader holds the response. */
 function isHeldUp(g: Ground, partition: PartitionMetadata, n: number): boolean {
-  const key = nameOf(partition) as never;
-  const isPending = g.world.processes.some(({ broker }) => {
-    const [log, progress] = [
-      broker?.replicas.get(key),
-      broker?.led.get(key)?.followers.get(n as never),
-    ];
-    return (
-      log &&
-      progress &&
-      log.highWatermark < log.logEndOffset &&
-      progress.logEndOffset < log.logEndOffset
-    );
-  });
-  return partition.leader === n || (has(partition.isr, n) && isPending);
+  const name = nameOf(partition);
+  const isAwaited = g.world.processes.some(({ node, broker }) =>
+    (g.isUp(node) ? (broker?.pendingProduces ?? []) : []).some(({ acks, partitions }) =>
+      partitions.some(({ key, errorCode, waits }) => {
+        if (key !== name || errorCode !== null) return false;
+        if (waits.kind === "leader") return waits.leader === n;
+        const led = broker!.led.get(key);
+        const reached = led?.followers.get(n as NodeId)?.logEndOffset ?? Infinity;
+        return (
+          acks === -1 &&
+          waits.kind === "replicas" &&
+          reached <= waits.lastOffset &&
+          led!.isInMaximalIsr(n as NodeId)
+        );
+      }),
+    ),
+  );
+  return partition.leader === n || isAwaited;
 }
 
 export const WAIT_CLAIMS: readonly Claim[] = [
