@@ -1,19 +1,27 @@
 import { scriptedRun } from "@chronik/core/sim/actions";
+import { explain } from "@chronik/core/view";
 import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
 import { emptyLogs } from "../../core/sim/paperScripts.ts";
 import { Replay } from "./replay.ts";
 
 /** The headline and the timeline ten seconds after the user's steps. */
-function atRest(steps: string, partitionCount = 3) {
-  const setup = `cluster seed=1042\ntimeOut n2\nrun 2s\ncreateTopic orders partitionCount=${partitionCount}\nrun 5s`;
+function atRest(steps: string, partitionCount = 3, nodeCount = 3) {
+  const setup = `cluster seed=1042 nodeCount=${nodeCount}\ntimeOut n2\nrun 2s\ncreateTopic orders partitionCount=${partitionCount}\nrun 5s`;
   const { run, endsAtUs } = scriptedRun(`${setup}\n${steps.replaceAll("; ", "\n")}\nrun 10s`);
   const roles = new WeakMap(run.actions.slice(0, 2).map((action) => [action, "setup" as const]));
   const replay = new Replay(run, null, "explained", undefined, null, roles);
   while (replay.runChunk(run.actions, endsAtUs).kind === "unfinished");
   const { sentence, timeline } = replay.view();
   const lines = timeline?.lines.map(({ what }) => plainText(what));
-  return { headline: plainText(sentence.what), sentence, timeline, lines };
+  const why = (): string => {
+    const { title, answer } = explain(
+      { ref: sentence.subject!, atUs: endsAtUs },
+      replay.explained(),
+    );
+    return `${title} ${plainText(answer)}`;
+  };
+  return { headline: plainText(sentence.what), why, sentence, timeline, lines };
 }
 
 const MOVE = "addNode; run 3s; admin reassign orders-0 4,2,3";
@@ -73,4 +81,114 @@ test("in the paper's words, the timeline names no partition", () => {
   const replay = new Replay(run, null, "explained", undefined, "orders-0");
   while (replay.runChunk(run.actions, endsAtUs).kind === "unfinished");
   expect(plainText(replay.view().timeline!.lines[0]!.what)).toBe("You sent a record.");
+});
+
+const SEND = "produce orders 0 key=a value=1";
+const OPEN = `startTransactionalProducer c2 t timeoutMs=8000; run 4s; beginTransaction c2; produceInTransaction c2 orders 0 key=a value=1; run 1s`;
+const GROUP = "startConsumer c2 orders group=g; run 6s";
+
+/** Of five nodes, n2 is the Raft leader. orders-0 is on n1, n2 and n3, and each later partition starts one node further. */
+test.each([
+  // Harm that lasts.
+  [
+    "cut n1 n2; cut n3",
+    "No node can reach a majority, so nothing can be committed.",
+    "isolated n1 and n2 and isolated n3",
+  ],
+  [
+    "kill n1; kill n3; run 5s; snapshot n2",
+    "orders-0 is below min ISR and rejects acks=all.",
+    "powered off n1 and n3",
+  ],
+  [
+    "createTopic r replicationMode=raft replicationFactor=2; run 4s; kill n1",
+    "r-0 has no majority of replicas.",
+    "powered off n1",
+  ],
+  [
+    "kill n5; diskFault n3 full on; diskFault n4 full on; createTopic b",
+    "No majority can write, because n3 and n4 are out of disk space.",
+    "disk full",
+  ],
+  // The outcome of a request, and the faults that it had to wait for.
+  [
+    `diskFault n3 slow on; ${SEND}`,
+    "n1 acknowledged record a.",
+    "wait for n3, because you injected a disk fault on n3: slow writes",
+  ],
+  [
+    `setLink n1 n3 extraLatencyUs=400000; ${SEND}`,
+    "n1 acknowledged record a.",
+    "wait for n3, because you added 400",
+  ],
+  [
+    `injectFault delay api=Produce delayMs=500; ${SEND}`,
+    "n1 acknowledged record a.",
+    "An injected fault delayed",
+  ],
+  [`startProducer c2 orders; run 1s; ${SEND}`, "n1 acknowledged record a.", "had record a on disk"],
+  [
+    "kill n2; createTopic b",
+    "Topic b was created.",
+    "wait for a new Raft leader, because you powered off n2",
+  ],
+  [
+    `${OPEN}; commitTransaction c2`,
+    "Transaction t is committed, with all its markers.",
+    "Why is transaction t committed? You asked c2 to commit",
+  ],
+  [
+    `${OPEN}; kill n1; commitTransaction c2`,
+    "Transaction t is committed, with all its markers.",
+    "because you powered off n1",
+  ],
+  [
+    `${OPEN}; stopClient c2 crash; run 10s`,
+    "Transaction t is aborted, with all its markers.",
+    "its timeout, because you crashed c2",
+  ],
+  [
+    `${OPEN}; run 20s; commitTransaction c2`,
+    "c2 is fenced, so it cannot commit.",
+    "longer than its timeout",
+  ],
+  [`${GROUP}; expireMember g`, "Group g has rebalanced.", "because you expired all members"],
+  // The last link of a chain.
+  [
+    `startProducer c3 orders; ${GROUP}; kill n1`,
+    "orders-0 has a new leader: n2.",
+    "because you powered off n1",
+  ],
+  ["pause n2", "orders-1 has a new leader: n3.", "because you paused n2"],
+  ["kill n5; run 5s; diskFault n3 slow on", "n3's disk is slow.", "slow writes"],
+])("after “%s”, the headline is “%s”", (steps, what, cause) => {
+  const { headline, why } = atRest(steps, 5, 5);
+  expect(headline).toMatch(what);
+  expect(why()).toMatch(cause);
+});
+
+test("the answer about several failovers names each fault", () => {
+  const { headline, why } = atRest("kill n3; run 700ms; cut n6", 7, 7);
+  expect(headline).toBe("orders-2 and orders-5 have new leaders.");
+  expect(why()).toMatch(/because you powered off n3\. n6 also .* because you isolated n6\.$/);
+});
+
+test("nodes that leave different ISRs share one count", () => {
+  expect(atRest("cut n4 n5", 5, 5).lines).toContain("n4 and n5 left four ISRs in total.");
+});
+
+test("a record's results are its append, its copies and its acknowledgment", () => {
+  expect(atRest(SEND).lines?.slice(1)).toEqual([
+    "n1 appended record a to orders-0.",
+    "n2 and n3 copied record a.",
+    "n1 acknowledged record a.",
+  ]);
+});
+
+test("a record that a new leader has replaced can no longer be committed", () => {
+  const steps = `timeOut n1 raftGroup=orders-0\nrun 1s\ncut n1\n${SEND} node=n1\nrun 5s`;
+  const { run, endsAtUs } = scriptedRun(`${emptyLogs(3)}\n${steps}`);
+  const replay = new Replay(run, null, "explained", undefined, "orders-0");
+  while (replay.runChunk(run.actions, endsAtUs).kind === "unfinished");
+  expect(plainText(replay.view().sentence.what)).toBe("Record a on n1 can no longer be committed.");
 });

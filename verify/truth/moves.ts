@@ -245,6 +245,7 @@ export const RARE_SITUATIONS: Readonly<Record<string, (driver: Driver) => void>>
   "a lost replica": script("kill n3\nrun 5s\nskewClock n2 percent=99"),
   "a replica that catches up": script("kill n3\nrun 5s\nrestart n3\nrun 1ms\nclearFaults"),
   "a restarted leader": script("admin reassign orders-0 2,3\nrun 1s\nkill n2\nrestart n2"),
+  "full disks": script("diskFault n1 full on\ndiskFault n2 full on\ncreateTopic more"),
   "a slow disk": script("diskFault n3 slow on"),
   "a split network": script("cut n1\ncut n2"),
   "a Raft partition without a majority": script(

@@ -310,7 +310,8 @@ export class EventContext {
     if (action.kind === "setManual" && action.raftGroup === this.followed)
       this.isManual = action.on;
     if (action.kind === "powerCut" || action.kind === "powerOn") this.#allAtUs = action.atUs;
-    if (action.kind === "startProducer") this.producers.add(action.client);
+    if (action.kind === "startProducer" || action.kind === "startProcessor")
+      this.producers.add(action.client);
     if (action.kind === "stopClient") this.producers.delete(action.client);
     if (action.kind === "snapshot") this.#requestedSnapshots.add(action.node);
     if (action.kind === "wipeDisk") this.node(action.node).diskChange = "wiped";
@@ -581,6 +582,9 @@ function changePartition(partition: PartitionContext, command: MetadataCommand):
     default:
   }
 }
+
+/** The client that sends the user's own requests. */
+export const USER_CLIENT = 1;
 
 export const clientName = (client: number): string => `c${client}`;
 export const partitionName = (topic: string, partition: number): string => `${topic}-${partition}`;

@@ -3,7 +3,7 @@ import { clientName } from "../cluster/eventContext.ts";
 import { GROUP_REASONS } from "../narration/events/groupEventView.ts";
 import { nodeName, nodeNoun, say } from "../narration/richText.ts";
 import { deed } from "./action.ts";
-import { type Answer, answer, type Finding, opening, stated, tell } from "./answer.ts";
+import { type Answer, answer, type Finding, opening, shown, stated, tell } from "./answer.ts";
 import type { Maybe } from "./diagram.ts";
 import { type EventOf, isKind, type Past } from "./past.ts";
 
@@ -38,6 +38,9 @@ function startOf(past: Past, { id, event: { action } }: Taken): Action | undefin
   return past.last("actionTaken", (one) => one.id <= id && isStart(one.event.action))?.event.action;
 }
 
+/** A member id starts with its client's name, and changes when the client joins again. */
+const clientOf = ({ event }: Trigger): string => event.memberId.split("-")[0]!;
+
 const CAUSES: Readonly<Record<string, (action: Action) => boolean>> = {
   memberJoined: ({ kind }) => kind === "startConsumer" || kind === "startProcessor",
   memberLeft: (one) => one.kind === "stopClient" && !one.crash,
@@ -62,7 +65,7 @@ export function clientAction(past: Past, change: Trigger | Change): Taken | null
     const { action } = taken.event;
     if (event.kind === "transactionChanged")
       return Reflect.get(startOf(past, taken) ?? {}, "transactionalId") === event.transactionalId;
-    if ("client" in action) return event.memberId.startsWith(`${clientName(action.client!)}-`);
+    if ("client" in action) return clientOf(change as Trigger) === clientName(action.client!);
     return "group" in action && action.group === event.groupId;
   };
   const taken = past
@@ -72,7 +75,7 @@ export function clientAction(past: Past, change: Trigger | Change): Taken | null
       (one) => CAUSES[causeOf(change)]?.(one.event.action) === true && isOwn(one),
     );
   const subjectOf = (one: Trigger | Change): string =>
-    isKind(one, "transactionChanged") ? one.event.transactionalId : one.event.memberId;
+    isKind(one, "transactionChanged") ? one.event.transactionalId : clientOf(one);
   // An action leads to only one such change.
   const isSpent = (past.before(change).events(event.kind) as (Trigger | Change)[]).some(
     (one) =>
@@ -93,7 +96,13 @@ const because = (clause: Finding, cause: Maybe<Finding>): Finding =>
 export function rebalanceCause(past: Past, trigger: Trigger): Finding {
   const why = say`${nodeNoun(trigger.node)} coordinates the group.`;
   const reason = stated(trigger, tell`${GROUP_REASONS[trigger.event.reason]}`, why);
-  return because(reason, done(past, clientAction(past, trigger), trigger));
+  const taken = clientAction(past, trigger);
+  const earlier = (past.before(trigger).events(trigger.event.kind) as Trigger[]).findLast(
+    (one) => one.event.groupId === trigger.event.groupId && clientOf(one) === clientOf(trigger),
+  );
+  if (taken === null && earlier?.event.reason === "sessionEnded")
+    return shown(tell`${rebalanceCause(past, earlier)}, and it joined again`, reason);
+  return because(reason, done(past, taken, trigger));
 }
 
 /** Why a transaction, or its producer's epoch, changed. */

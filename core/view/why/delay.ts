@@ -1,4 +1,5 @@
 import type { Action, CausedEvent, Delivery } from "../../sim/index.ts";
+import { USER_CLIENT } from "../cluster/eventContext.ts";
 import { isInternal } from "../cluster/partitionView.ts";
 import {
   joined,
@@ -13,18 +14,22 @@ import { askedFor, lastCommand } from "./action.ts";
 import { type Answer, blamedAll, blamedEach, type Finding, shown, tell } from "./answer.ts";
 import { clientAction, decisionOf, triggerOf } from "./clients.ts";
 import { distinct, hasStep } from "./diagram.ts";
-import { commitOf, holdersOf } from "./entry.ts";
+import { commitOf, holdersOf, majorityFor } from "./entry.ts";
 import type { Fault } from "./faults.ts";
 import { fenceCause, fenceOf } from "./fence.ts";
 import { fetches, isAbout } from "./fetch.ts";
-import { findPartition, leaveCause } from "./partition.ts";
+import { findPartition, leaveCause, type Partition } from "./partition.ts";
 import { type EventOf, isRaft, type Past, raftMessage } from "./past.ts";
+import { injection } from "./request.ts";
+import { Voters } from "./voters.ts";
+
+type Taken = EventOf<"actionTaken">;
 
 /** A request of the user, and what it needed to succeed. */
 interface Needs {
   /** Such as "The record". */
   readonly name: string;
-  readonly asked: CausedEvent | null;
+  readonly asked: Taken | null;
   /** The partitions whose leaders served it. */
   readonly partitions: readonly TopicPartition[];
   /** Whether it also needed their followers. */
@@ -42,29 +47,34 @@ interface Hindrance {
 /** Adds the faults that a result had to wait for, in place of its answer's second sentence. */
 export function withDelay(now: Past, result: CausedEvent, found: Answer): Answer {
   const past = now.through(result.turn);
-  const { name, asked, partitions, isReplicated, index } = needsOf(past, result) ?? {};
-  if (!asked || found.fact === "lost" || found.fact === "duplicated") return found;
+  const needs = needsOf(past, result);
+  if (!needs?.asked || found.fact === "lost" || found.fact === "duplicated") return found;
+  const { name, asked, partitions, isReplicated, index } = needs;
   const [deciding, more] = found.reasons;
   const hindrances = [
-    ...partitions!.flatMap((place) => inPartition(past, asked, place, isReplicated!)),
+    ...partitions.flatMap((place) => inPartition(past, asked, place, isReplicated)),
     ...(index === undefined ? [] : inRaftGroup(past, asked, index)),
   ].filter(({ fault }) => fault && !hasStep(deciding, fault.event));
   const delay =
-    hindrances.length === 0
-      ? isReplicated
-        ? lostAppends(past, asked, result, partitions![0])
-        : null
-      : blamedEach(
-          hindrances,
-          ({ fault }) => fault,
-          (some) => {
-            const awaited = distinct(some, (one) => plainText(one.awaited)).map(
-              (one) => one.awaited,
-            );
-            return tell`${name!} had to wait for ${joined(awaited.slice(0, AWAITED_MAX))}`;
-          },
-        );
+    requestFault(past, asked, deciding) ??
+    waitedFor(name, hindrances) ??
+    lostAppends(past, asked, result, partitions[0]);
   return delay ? { ...found, reasons: [deciding, shown(delay, more)] } : found;
+}
+
+/** The last fault that was injected into a request of the action's client, unless `known` shows it. */
+function requestFault(past: Past, { id, event }: Taken, known: Finding): Finding | null {
+  const client = "client" in event.action ? event.action.client : USER_CLIENT;
+  const hit = past.last("requestFaultHit", (one) => one.id > id && one.event.client === client);
+  return hit && !hasStep(known, hit) ? injection(past, hit) : null;
+}
+
+function waitedFor(name: string, hindrances: readonly Hindrance[]): Finding | null {
+  const clause = (some: readonly Hindrance[]): Finding => {
+    const awaited = distinct(some, (one) => plainText(one.awaited)).map((one) => one.awaited);
+    return tell`${name} had to wait for ${joined(awaited.slice(0, AWAITED_MAX))}`;
+  };
+  return hindrances.length === 0 ? null : blamedEach(hindrances, ({ fault }) => fault, clause);
 }
 
 /** Keeps the sentence short. */
@@ -128,7 +138,7 @@ function recordNeeds(past: Past, place: TopicPartition, acks: number): Needs {
   return { name: "The record", asked, partitions: [place], isReplicated: acks === -1 };
 }
 
-const lastAction = (past: Past, matches: (action: Action) => boolean): CausedEvent | null =>
+const lastAction = (past: Past, matches: (action: Action) => boolean): Taken | null =>
   past.last("actionTaken", ({ event }) => matches(event.action));
 
 /** A coordinator reports a change in the turn in which its partition has replicated it. */
@@ -161,14 +171,8 @@ function inPartition(
         then.obstacle(change.to, change.from));
     return { awaited: say`a leader of ${partitionNoun(place)}`, fault };
   });
-  if (partition.group !== 0) {
-    const raft = past.inGroup(partition.group);
-    const index = past.last(
-      "recordsAppended",
-      (one) => one.id > asked.id && isAbout(one.event, place),
-    )?.event.entry?.index;
-    return [...failovers, ...(index === undefined ? [] : inRaftGroup(raft, asked, index))];
-  }
+  if (partition.group !== 0)
+    return [...failovers, ...inOwnGroup(past.inGroup(partition.group), asked, partition)];
   const shrinks = partition.isrChanges.filter(isSince).flatMap((left) =>
     left.change.from
       .filter((node) => isReplicated && !left.change.to.includes(node))
@@ -197,6 +201,24 @@ function inPartition(
   return distinct([...failovers, ...shrinks, ...replicas], ({ fault }) => fault?.event);
 }
 
+function inOwnGroup(past: Past, asked: CausedEvent, partition: Partition): Hindrance[] {
+  const applied = past.last(
+    "recordsAppended",
+    ({ id, event }) => id > asked.id && event.asLeader && isAbout(event, partition),
+  );
+  const entry = applied?.event.entry;
+  if (!entry) return [];
+  if (commitOf(past, entry.index) !== null) return inRaftGroup(past, asked, entry.index);
+  // A group that is not followed reports neither its commits nor its configurations.
+  const [{ group, replicas, isMoving }, leader] = [partition, applied.node];
+  const replication = { ...entry, group, leader, voters: new Voters(replicas), subject: [] };
+  const holders = isMoving ? [] : majorityFor(past.before(applied), replication).holders;
+  return holders.map((node) => onNode(past, asked, node, leader, true, isAppend(past)));
+}
+
+const isAppend = ({ group }: Past): ((one: Delivery) => boolean) =>
+  isRaft(group, "MsgApp", "MsgAppResp");
+
 /** The election that an entry had to wait for, and the members of the majority that committed it. */
 function inRaftGroup(past: Past, asked: CausedEvent, index: number): Hindrance[] {
   const commit = commitOf(past, index);
@@ -207,11 +229,11 @@ function inRaftGroup(past: Past, asked: CausedEvent, index: number): Hindrance[]
     awaited: say`a new Raft leader`,
     fault:
       (former.end && past.faults.crashAt(former.end)) ??
-      past.before(elected).obstacle(commit.node, former.elected.node),
+      past.before(elected).obstacle(commit.node, former.elected.node) ??
+      past.before(elected).faultOn(former.elected.node, "fullDisk"),
   };
-  const isAppend = isRaft(past.group, "MsgApp", "MsgAppResp");
   const members = holdersOf(past, commit, index).map((node) =>
-    onNode(past, asked, node, commit.node, true, isAppend),
+    onNode(past, asked, node, commit.node, true, isAppend(past)),
   );
   return election ? [election, ...members] : members;
 }

@@ -240,6 +240,13 @@ export class Faults {
     return this.#inForce("cut", from, to);
   }
 
+  /** The fault that now loses or delays some of the messages between two nodes. */
+  onLink(one: number, other: number): Fault | null {
+    const of = (kind: Fault["kind"]): Fault | null =>
+      this.#inForce(kind, one, other) ?? this.#inForce(kind, other, one);
+    return of("lossy") ?? of("slowLink");
+  }
+
   /** The fault that has lost a message, or null. */
   ofLoss({ flight: { id, from, to, payload }, sentIn, lostIn, loss }: Delivery): Fault | null {
     const eventId = lostIn?.eventId;

@@ -266,7 +266,7 @@ export function explainIsrChange(
   );
 }
 
-/** The fault because of which a replica had left the ISR, if that fault outlasts its return. */
+/** The fault because of which a replica had left the ISR, unless its end explains the return. */
 function relapse(
   past: Past,
   partition: Partition,
@@ -277,10 +277,11 @@ function relapse(
     (one) => one.applied.id < applied.id && one.change.from.includes(node),
   );
   const fault = left && leaveCause(past, partition, left, node)[0].fault;
+  const isGradual = ["lossy", "slowLink", "slowDisk"].includes(fault?.kind ?? "");
   const lasts = past.faults.all.some(
     (one) => one.event === fault?.event && one.toUs > applied.atUs,
   );
-  return lasts ? blamed(tell`${nodeNoun(node)} had fallen behind`, fault) : null;
+  return lasts || isGradual ? blamed(tell`${nodeNoun(node)} had fallen behind`, fault) : null;
 }
 
 /** Completes a clause with " after you restarted n1", or with the reassignment that added the replica. */

@@ -404,7 +404,7 @@ const INJECTIONS: Readonly<Record<EventOf<"requestFaultHit">["event"]["spec"]["e
     rebalance: "started a rebalance",
   };
 
-function injection({ isPlain }: Past, hit: EventOf<"requestFaultHit">): Finding {
+export function injection({ isPlain }: Past, hit: EventOf<"requestFaultHit">): Finding {
   const what = tell`An injected fault ${INJECTIONS[hit.event.spec.effect]}`;
   return stated(hit, what, isPlain ? [] : say`${describeHit(hit.event)}`, {
     kind: "fault",
@@ -455,9 +455,13 @@ function otherRequest({ request, caused }: Exchange): Handling {
   return {
     waiting(past) {
       const proposal = past.first("entryProposed", caused);
+      const { facts } = request;
+      const peer = facts.kind === "admin" && "node" in facts.command && facts.command.node;
+      const obstacle = peer && past.obstacle(request.node, peer);
       if (proposal === null || isCommitted(past, proposal))
         return [
           queueHead(past, request) ?? tell`${n} has received the request and has not responded yet`,
+          obstacle ? blamed(tell`${n} cannot reach ${nodeNoun(peer)}`, obstacle) : null,
         ];
       const cause = uncommittedCause(past, proposal);
       return [

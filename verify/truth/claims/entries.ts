@@ -43,6 +43,13 @@ const OPEN =
   "^Why is entry <D> (?:of term \\d+|\\(record \\w+\\)) not committed\\? (?!.* is from term )(?:.*\\. )?";
 
 export const ENTRY_CLAIMS: readonly Claim[] = [
+  state("^<E> on <N> can no longer be committed", (g, name, n) => {
+    const own = g.indexesOf(name).filter((index) => typeof g.termAt(n, index) === "number");
+    // A log that differs from the leader's at a committed index is wrong from there on.
+    const isWrong = (index: number): boolean =>
+      g.termAt(n, Math.min(index, g.commit)) !== g.termAt(g.leader, Math.min(index, g.commit));
+    return own.some(isWrong);
+  }),
   // Appends.
   record("<N> appended entry <D> (?:in|of) term <D>", (g, n, index, term) =>
     g.had(n, "entryProposed", { index, term }),

@@ -181,6 +181,11 @@ export const FAULT_CLAIMS: readonly Claim[] = [
     "The controller cannot reach <L>",
     (g, nodes) => !nodes.some((n) => g.reaches(g.leader, n)),
   ),
+  state("^No majority can write, because <L>", (g, nodes) => {
+    const isFull = (n: number): boolean => g.process(n)?.broker?.isDiskFull === true;
+    const able = g.nodes.filter((n) => g.isActive(n) && !isFull(n));
+    return nodes.every(isFull) && !g.isMajority(g.bestInformed, able);
+  }),
   state("^<N>'s disk is slow\\.", (g, n) => g.world.disk(n as never).faults.slow),
   record("had to wait for [^.]* disk fault on <N>: slow", (g, node) =>
     g.did("diskFault", { node, fault: "slow", on: true }),

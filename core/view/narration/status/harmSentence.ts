@@ -4,7 +4,7 @@ import type { LogCellView } from "../../model/log.ts";
 import type { NodeView } from "../../model/node.ts";
 import type { PartitionView } from "../../model/partition.ts";
 import type { RichText } from "../../model/text.ts";
-import { JOINT_RULE, majorityText } from "../majority.ts";
+import { isMajority, JOINT_RULE, majorityText } from "../majority.ts";
 import {
   atStart,
   count,
@@ -36,6 +36,7 @@ export function harmSentence(scene: Scene): Sentences | null {
     ruleBroken(scene) ??
     withoutMajority(scene) ??
     splitApart(scene) ??
+    outOfSpace(scene) ??
     repairWaiting(scene) ??
     takesNoWrites(scene, userPartitions(scene)) ??
     recordStranded(scene);
@@ -96,16 +97,39 @@ function withoutMajority(scene: Scene): Sentences | null {
 /** Enough voters are running, but the network keeps each of them from a majority. */
 function splitApart(scene: Scene): Sentences | null {
   const all = nodesOf(scene);
-  const reach = (node: NodeView): NodeView[] => reachableVoters(scene, node.name, all);
-  const active = all.filter(isActive);
-  if (votersOf(scene).length === 0 || active.some((node) => formMajority(scene, reach(node))))
-    return null;
+  const reachesMajority = (node: NodeView): boolean => {
+    const reached = reachableVoters(scene, node.name, all);
+    // A node counts by its own configuration, which may be an old one.
+    const own = scene.configurationOf?.(node.id);
+    return (
+      formMajority(scene, reached) ||
+      (!!own &&
+        isMajority(
+          own,
+          reached.map(({ id }) => id),
+        ))
+    );
+  };
+  if (votersOf(scene).length === 0 || all.filter(isActive).some(reachesMajority)) return null;
   return {
     what: say`No node can reach a majority, so nothing can be committed.`,
     why: isJoint(scene)
       ? say`${JOINT_RULE}`
       : say`${majorityText(configurationOf(scene), "nodes")} are needed.`,
     subject: "majority",
+  };
+}
+
+/** A node whose disk is full can neither vote nor confirm an entry. */
+function outOfSpace(scene: Scene): Sentences | null {
+  const active = nodesOf(scene).filter(isActive);
+  const full = active.filter(({ isDiskFull }) => isDiskFull);
+  const able = active.filter(({ isDiskFull }) => !isDiskFull);
+  if (full[0] === undefined || formMajority(scene, able)) return null;
+  return {
+    what: say`No majority can write, because ${names(full)} ${isAre(full)} out of disk space.`,
+    why: say`An entry is committed only once a majority has it on disk.`,
+    subject: `last:diskFull:${full[0].name}`,
   };
 }
 

@@ -1,6 +1,7 @@
 import type { MetadataCommand } from "../../../metadata/command.ts";
 import type { Action } from "../../../sim/actions/actions.ts";
 import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { EventContext } from "../../cluster/eventContext.ts";
 import { isInternal } from "../../cluster/partitionView.ts";
 import type { EventView } from "../../model/event.ts";
 
@@ -25,6 +26,8 @@ export const RANKS = [
   "replicas",
   "service",
   // The outcome of what the user asked for.
+  // A failed attempt matters less than a change that another attempt has made.
+  "failure",
   "outcome",
   "duplicate",
   // A state in which something is still under way.
@@ -69,16 +72,21 @@ const GROUP_ACTIONS: readonly (Action["kind"] | undefined)[] = [
   "expireMember",
 ];
 
-export function rankOf({ event }: WorldEvent, view: EventView, asked: Asked): Rank {
+export function rankOf(
+  { event }: WorldEvent,
+  view: EventView,
+  asked: Asked,
+  context: EventContext,
+): Rank {
   if (view.drama === "loss" || view.drama === "violation") return "disaster";
   // A request that a fault has interrupted is one of the things that the fault affects.
   const served = asked.isFault ? "service" : "outcome";
   switch (event.kind) {
     case "commandApplied":
-      return event.noOpReason === null ? commandRank(event.command) : "passing";
+      return event.noOpReason === null ? commandRank(event.command, context) : "passing";
     case "requestEnded":
       if (view.tone === "bad") return "duplicate";
-      if (view.tone !== "ok") return REQUESTS.includes(asked.action?.kind) ? "outcome" : "response";
+      if (view.tone !== "ok") return REQUESTS.includes(asked.action?.kind) ? "failure" : "response";
       return view.importance === 1 ? "response" : served;
     case "transactionChanged":
       if (!asked.transactionalIds.has(event.transactionalId) && view.tone !== "warn") break;
@@ -87,6 +95,11 @@ export function rankOf({ event }: WorldEvent, view: EventView, asked: Asked): Ra
     case "groupEpochBumped":
     case "groupEmptied":
       return GROUP_ACTIONS.includes(asked.action?.kind) ? "outcome" : "replicas";
+    case "roleChanged":
+      // The node that the user has timed out has given up.
+      if (asked.action?.kind === "timeOut" && event.from !== "leader" && event.to === "follower")
+        return "start";
+      break;
     default:
   }
   if (view.importance === 1) return "passing";
@@ -95,7 +108,8 @@ export function rankOf({ event }: WorldEvent, view: EventView, asked: Asked): Ra
     case "duplicateFound":
       return "duplicate";
     case "produceAnswered":
-      return served;
+      // The last records of a producer that stops are still its traffic.
+      return asked.action?.kind === "stopClient" ? "passing" : served;
     case "readProgressed":
       return event.read.state === "confirming" ? "passing" : served;
     case "membershipChanged":
@@ -123,7 +137,7 @@ export function rankOf({ event }: WorldEvent, view: EventView, asked: Asked): Ra
   }
 }
 
-function commandRank(command: MetadataCommand): Rank {
+function commandRank(command: MetadataCommand, context: EventContext): Rank {
   if ("topic" in command && isInternal(command.topic)) return "internal";
   switch (command.kind) {
     case "createTopic":
@@ -135,8 +149,11 @@ function commandRank(command: MetadataCommand): Rank {
     case "completeReassignment":
     case "removeNode":
       return "outcome";
-    case "setPartitionLeader":
-      return "service";
+    case "setPartitionLeader": {
+      // A leader that only starts a new epoch changes nothing for its clients.
+      const cause = context.partitionOf(command)?.leaderProposals.get(command.leader)?.cause;
+      return cause === "isrChangeLost" ? "passing" : "service";
+    }
     case "reportPartitionLeader":
       return command.lagging === undefined ? "service" : "passing";
     case "registerBroker":

@@ -1,4 +1,5 @@
 import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import { clientName, USER_CLIENT } from "../../cluster/eventContext.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { RecordReader } from "../../cluster/recordReader.ts";
 import type { EventView } from "../../model/event.ts";
@@ -6,9 +7,6 @@ import type { RichText } from "../../model/text.ts";
 import { nodeNoun, partitionNoun, recordName, say } from "../richText.ts";
 import { nodeFold } from "./folds.ts";
 import type { News, Results } from "./results.ts";
-
-/** The id of the client that sends the user's own requests. */
-const USER_CLIENT = "c1";
 
 /** The user's latest record that a leader has appended. A Raft group has its entry before it has an offset. */
 interface Appended {
@@ -35,7 +33,7 @@ export class RecordSteps {
     const { node, event, atUs } = one;
     if (event.kind === "requestReceived") {
       const { request, clientId } = event;
-      const isOwn = clientId === USER_CLIENT && request.api === "produce";
+      const isOwn = clientId === clientName(USER_CLIENT) && request.api === "produce";
       const batch = isOwn ? request.partitions[0]?.records : null;
       const key = batch && new RecordReader().recordsOf(batch, true)[0]?.key;
       this.#served = key == null ? null : { name: recordName(key), node, atUs };

@@ -40,6 +40,7 @@ export type Scene = Pick<
   readonly wait?: WorldView["wait"];
   /** The user's last action. */
   readonly action?: Action | null;
+  readonly transactions?: WorldView["transactions"];
   readonly sent?: WorldView["sent"];
   readonly heartbeatUs: number;
   /** The configuration that a node has applied or, for 0, the last leader's. */

@@ -47,7 +47,14 @@ import type { Scene, Sentences, Wording } from "./sentence.ts";
 import type { NodeView } from "../../model/node.ts";
 import type { RequestView } from "../../model/request.ts";
 import type { RichText } from "../../model/text.ts";
-import { catchingUp, moving, rebalancing, traffic, underReplicated } from "./workSentence.ts";
+import {
+  catchingUp,
+  moving,
+  rebalancing,
+  traffic,
+  transacting,
+  underReplicated,
+} from "./workSentence.ts";
 
 /** Describes the current state with the first matching function in `KINDS`. */
 export function stateSentence(scene: Scene): Sentences {
@@ -86,6 +93,7 @@ const KINDS: readonly Kind[] = [
   catchingUp,
   moving,
   rebalancing,
+  transacting,
   ...[lastFault, nodesUnavailable, faultyLink, lossyNetwork, faultyDisk].map(routine),
   ...[underReplicated, skewedClock, traffic].map(routine),
 ];

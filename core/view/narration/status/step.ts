@@ -73,7 +73,7 @@ export class Step {
     const view = this.isSetup ? own : this.#record.observe(one, own, context, this.#results);
     if (view === null) return;
     const state = stateChangedBy(one);
-    const news = { ...one, view, rank: rankOf(one, view, this.asked) };
+    const news = { ...one, view, rank: rankOf(one, view, this.asked, context) };
     if (!this.isSetup) this.#noteResult(news, state, context);
     const key = (view.drama === "loss" ? null : state) ?? one.id;
     this.#news.delete(key);

@@ -10,6 +10,7 @@ import { explainRemoval, explainReturn, joinCause } from "./member.ts";
 import { explainMove, explainMoved } from "./move.ts";
 import { explainIsrChange, explainLeaderChange, findPartition } from "../partition.ts";
 import type { EventOf, Past } from "../past.ts";
+import { withSiblings } from "../siblings.ts";
 
 type Applied = EventOf<"commandApplied">;
 type Of<Kind> = Extract<MetadataCommand, { readonly kind: Kind }>;
@@ -52,9 +53,9 @@ const ANSWERS: {
   reassignPartition: (now, applied, command) => explainMove(now, command, applied),
   completeReassignment: explainMoved,
   assignPartition: explainPartitionChange,
-  setPartitionLeader: explainPartitionChange,
+  setPartitionLeader: explainWithSiblings,
   reportPartitionLeader: explainPartitionChange,
-  updateIsr: explainPartitionChange,
+  updateIsr: explainWithSiblings,
   fenceBroker: (now, applied, { node }) => explainFence(now, applied, node),
   unfenceBroker: (now, applied, { node }) => explainReturn(now, applied, node),
   registerBroker: (now, applied, { node }) => explainReturn(now, applied, node),
@@ -102,6 +103,11 @@ function explainAdmission(
   const when = kind === "admitNode" ? "it had asked to join" : "it was a voter";
   const done = tell`The controller ${effect} in ${commandEntry(now, applied, say`It ${effect}.`)}, once ${when}`;
   return answer("event", `Why did ${n.text} join the cluster?`, [done, cause]);
+}
+
+function explainWithSiblings(now: Past, one: Applied, place: TopicPartition): Answer | null {
+  const found = explainPartitionChange(now, one, place);
+  return found && withSiblings(now, one, found);
 }
 
 function explainPartitionChange(now: Past, one: Applied, place: TopicPartition): Answer | null {

@@ -81,11 +81,22 @@ function holdUp(past: Past, partition: Partition, { target, added }: Move): Mayb
   const down = past.faultOn(leader, "down", "paused");
   if (down !== null)
     return blamed(tell`The partition leader, ${nodeNoun(leader)}, cannot continue it`, down);
-  const faultOf = (node: number) => past.obstacle(leader, node) ?? past.faultOn(node, "fullDisk");
+  const faultOf = (node: number) =>
+    past.obstacle(leader, node) ??
+    past.faultOn(node, "fullDisk", "slowDisk") ??
+    past.faults.onLink(leader, node);
   const stuck = (partition.group === 0 ? target : added).filter(
     (node) => !inSync(partition).includes(node) && faultOf(node) !== null,
   );
-  return stuck.length > 0 && blamedAll(stuck, faultOf, (all) => tell`${all} cannot catch up`);
+  return (
+    stuck.length > 0 &&
+    blamedAll(
+      stuck,
+      faultOf,
+      (all) =>
+        tell`${all} cannot catch up${stuck.every((node) => past.obstacle(leader, node) ?? past.faultOn(node, "fullDisk")) ? "" : " quickly"}`,
+    )
+  );
 }
 
 /** Explains why a move has finished. */
