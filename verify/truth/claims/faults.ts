@@ -169,10 +169,13 @@ export const FAULT_CLAIMS: readonly Claim[] = [
     return voters.length === all && voters.filter((one) => g.reaches(n, one)).length === reached;
   }),
   state("^Why can <N> not reach a majority", (g, n) => !g.reachesMajority(n)),
-  state(
-    "No node can reach a majority",
-    (g) => !g.nodes.some((n) => g.isActive(n) && g.isVoter(n) && g.reachesMajority(n)),
-  ),
+  state("No node can reach a majority", (g) => {
+    // A node whose disk was wiped knows only the first voters.
+    const isInformed = (n: number): boolean => g.commit === 0 || g.term(n) !== 0;
+    return !g.nodes.some(
+      (n) => g.isActive(n) && g.isVoter(n) && isInformed(n) && g.reachesMajority(n),
+    );
+  }),
   state(
     "(?<!reach a majority, )so nothing can be committed",
     (g) => !g.isMajority(g.bestInformed, g.nodes.filter(g.isActive)),
