@@ -4,8 +4,7 @@ import { threeBrokers } from "@chronik/core/sim";
 import { replay } from "@chronik/core/sim/clients";
 import type { WorldView } from "@chronik/core/view";
 import type { Command, StepUnit } from "./protocol.ts";
-import type { SessionPage } from "./sessionPage.ts";
-import { openPage, openScenario } from "./sessionPage.ts";
+import { openPage, openScenario, SessionPage } from "./sessionPage.ts";
 
 const END_US = 20_000_000;
 const RECORD = { topic: "orders", partition: 0, key: "k", value: "v", acks: -1 } as const;
@@ -87,7 +86,6 @@ describe("canceling", () => {
   const long: readonly Command[] = [
     { kind: "seek", toUs: 11_500_000 },
     { kind: "step", direction: -1, by: "event", node: 1 },
-    { kind: "undo" },
     { kind: "switchBranch", name: "A" },
     { kind: "compare", name: "A" },
   ];
@@ -114,10 +112,33 @@ describe("canceling", () => {
     expect(page.frame.traceHash).toBe(replay(run, nowUs, { onEvent: () => {} }).traceHash());
   });
 
+  test("an undo that goes beyond the exact keyframes restores the previous state", () => {
+    const own = Array.from({ length: 13 }, (_, at) => ({ ...ACTIONS[0]!, atUs: (6 + at) * 1e6 }));
+    const run = { ...LONG, actions: [...threeBrokers(7).actions, ...own] };
+    const page = new SessionPage();
+    page.ask({ kind: "open", run, viewAtUs: END_US, script: [] });
+    for (let count = 1; count < own.length; count++) {
+      page.send({ kind: "undo" });
+      page.slice();
+    }
+    const { world, branch, frame } = page;
+    expect(frame.nowUs).toBe(own[1]!.atUs);
+    page.send({ kind: "undo" });
+    page.slice();
+    page.ask({ kind: "cancel" });
+    const { traceHash, nowUs, endUs } = frame;
+    const notice = { kind: "cancelled", atUs: nowUs, opening: false };
+    expect(page.frame).toMatchObject({ traceHash, nowUs, endUs, notice });
+    expect(page.world).toEqual(world);
+    expect(page.branch).toEqual(branch);
+  });
+
   test("while a run is opening keeps the part simulated so far, with later actions pending", () => {
     const page = openScenario();
     page.send({ kind: "open", run: LONG, viewAtUs: END_US });
-    for (let slice = 0; slice < 350; slice++) page.slice();
+    page.messages.length = 0;
+    while (!page.messages.some((one) => one.kind === "progress" && one.atUs > 7_000_000))
+      page.slice();
     page.ask({ kind: "cancel" });
     const { nowUs } = page.frame;
     expect(page.frame).toMatchObject({ endUs: nowUs, inPast: false, halted: false });
