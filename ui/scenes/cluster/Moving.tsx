@@ -11,21 +11,24 @@ interface MovingProps extends SVGProps<SVGGElement> {
   readonly route: Route;
   /** Keeps the message in the middle of its route. */
   readonly isStill?: boolean;
+  /** Gives the message an SVG element of its own, which the browser can move without repainting the page. */
+  readonly isApart?: boolean;
 }
 
 /** A message in flight. React mounts and unmounts it, and simulated time moves it. */
-export function Moving({ flight, route, isStill, ...group }: MovingProps): ReactNode {
-  const element = useRef<SVGGElement>(null);
+export function Moving({ flight, route, isStill, isApart, ...group }: MovingProps): ReactNode {
+  const element = useRef<SVGSVGElement>(null);
   const place = useRef("");
   useMotion((nowUs) => {
     const progress = flightProgress(flight, nowUs, Infinity);
     const { x, y } = route(isStill ? 0.5 : (progress?.fraction ?? Number(nowUs > flight.sentAtUs)));
-    const moved = `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
-    // Setting the attribute repaints the message even if its value is the same.
-    if (moved !== place.current) element.current?.setAttribute("transform", moved);
+    const moved = `translate(${x.toFixed(1)}px, ${y.toFixed(1)}px)`;
+    // Most messages stand still while time is paused.
+    if (moved !== place.current) element.current?.style.setProperty("transform", moved);
     place.current = moved;
   });
-  return <g ref={element} data-ref={`message:${flight.id}`} {...group} />;
+  const message = <g ref={isApart ? null : element} data-ref={`message:${flight.id}`} {...group} />;
+  return isApart ? <svg ref={element}>{message}</svg> : message;
 }
 
 /** The record that a message carries, centered on the origin. */
