@@ -5,10 +5,12 @@ import { plainText } from "../../core/base/richText.ts";
 import { emptyLogs } from "../../core/sim/paperScripts.ts";
 import { Replay } from "./replay.ts";
 
-/** The headline and the timeline ten seconds after the user's steps. */
-function atRest(steps: string, partitionCount = 3, nodeCount = 3) {
+/** The headline and the timeline some time after the user's steps. */
+function atRest(steps: string, partitionCount = 3, nodeCount = 3, seconds = 10) {
   const setup = `cluster seed=1042 nodeCount=${nodeCount}\ntimeOut n2\nrun 2s\ncreateTopic orders partitionCount=${partitionCount}\nrun 5s`;
-  const { run, endsAtUs } = scriptedRun(`${setup}\n${steps.replaceAll("; ", "\n")}\nrun 10s`);
+  const { run, endsAtUs } = scriptedRun(
+    `${setup}\n${steps.replaceAll("; ", "\n")}\nrun ${seconds * 1_000}ms`,
+  );
   const roles = new WeakMap(run.actions.slice(0, 2).map((action) => [action, "setup" as const]));
   const replay = new Replay(run, null, "explained", undefined, null, roles);
   while (replay.runChunk(run.actions, endsAtUs).kind === "unfinished");
@@ -165,6 +167,21 @@ test.each([
   const { headline, why } = atRest(steps, 5, 5);
   expect(headline).toMatch(what);
   expect(why()).toMatch(cause);
+});
+
+test.each([
+  [`${OPEN}; cut n3; commitTransaction c2`, 3, "c2 is ending transaction t.", "isolated n3"],
+  [
+    `${GROUP}; startConsumer c3 orders group=g; run 8s; stopClient c3 crash`,
+    2,
+    "Group g waits for c3's session to expire.",
+    "crashed c3",
+  ],
+  ["kill n2", 2.3, "orders-1 waits for n2's session to expire.", "powered off n2"],
+])("after “%s” and %d s, the headline is “%s”", (steps, seconds, what, cause) => {
+  const { headline, why } = atRest(steps, 5, 5, seconds);
+  expect(headline).toBe(what);
+  expect(why()).toContain(cause);
 });
 
 test("the answer about several failovers names each fault", () => {

@@ -10,6 +10,7 @@ export interface Question {
    * | --- | --- |
    * | `leader` | The Raft leader's election, or why there is no leader |
    * | `waiting` | What has to happen before the cluster is at rest again |
+   * | `majority` | The faults that keep every node from a majority |
    * | `election:2` | Why term 2 has no leader, as after a split vote; otherwise its election |
    * | `role:n1`, `term:n1` | The node's role or term |
    * | `node:n1` | Its recent step down, and otherwise its role |
@@ -23,7 +24,8 @@ export interface Question {
    * | `partition:orders-0` | Why it has no leader or is below min ISR; otherwise its latest change |
    * | `isr:orders-0`, `replica:orders-0:n2` | Why replicas are missing from the ISR; why one left or joined it |
    * | `move:orders-0` | Why it is being reassigned, and which faults hold that up |
-   * | `group:billing` | Why that consumer group last began to rebalance |
+   * | `group:billing` | Why that consumer group last began to rebalance, or waits for a crashed member |
+   * | `transaction:t` | The last change of that transactional id, or why its transaction has not ended |
    * | `action:skewClock:n1`, `action:setLink:n2>n1` | The last such action, and what it has caused |
    * | `request:7`, `record`, `record:a` | Why it is still waiting, or was acknowledged, rejected, unanswered or lost |
    * | `duplicate:a`, `watermark:a` | Why the record with that key was stored twice, or its retry skipped; why consumers can read it, or not |

@@ -1,4 +1,4 @@
-import type { Action, CausedEvent } from "../../sim/index.ts";
+import type { Action, CausedEvent, RequestRecord } from "../../sim/index.ts";
 import { clientName } from "../cluster/eventContext.ts";
 import { GROUP_REASONS } from "../narration/events/groupEventView.ts";
 import { nodeName, nodeNoun, say } from "../narration/richText.ts";
@@ -9,13 +9,17 @@ import { type EventOf, isKind, type Past } from "./past.ts";
 
 type Taken = EventOf<"actionTaken">;
 type Change = EventOf<"transactionChanged">;
-type Trigger = EventOf<"groupRebalanceBegan" | "groupEpochBumped">;
+export type Trigger = EventOf<"groupRebalanceBegan" | "groupEpochBumped">;
+
+/** The changes of a group's membership, oldest first. */
+const triggersOf = (past: Past, groupId: string): Trigger[] =>
+  (past.events("groupRebalanceBegan", "groupEpochBumped") as Trigger[]).filter(
+    ({ event }) => event.groupId === groupId,
+  );
 
 /** The change of membership behind a group's state as of an event. */
 export const triggerOf = (past: Past, eventId: number, groupId: string): Trigger | null =>
-  (past.events("groupRebalanceBegan", "groupEpochBumped") as Trigger[]).findLast(
-    ({ id, event }) => id <= eventId && event.groupId === groupId,
-  ) ?? null;
+  triggersOf(past, groupId).findLast(({ id }) => id <= eventId) ?? null;
 
 /** The event that decided a transaction's outcome; null if the change is from before that. */
 export function decisionOf(past: Past, { id, event }: Change): Change | null {
@@ -41,10 +45,12 @@ function startOf(past: Past, { id, event: { action } }: Taken): Action | undefin
 /** A member id starts with its client's name, and changes when the client joins again. */
 const clientOf = ({ event }: Trigger): string => event.memberId.split("-")[0]!;
 
+const isCrash = (action: Action): boolean => action.kind === "stopClient" && action.crash;
+
 const CAUSES: Readonly<Record<string, (action: Action) => boolean>> = {
   memberJoined: ({ kind }) => kind === "startConsumer" || kind === "startProcessor",
   memberLeft: (one) => one.kind === "stopClient" && !one.crash,
-  sessionEnded: (one) => (one.kind === "stopClient" && one.crash) || one.kind === "expireMember",
+  sessionEnded: (one) => isCrash(one) || one.kind === "expireMember",
   requested: ({ kind }) => kind === "rebalance",
   init: ({ kind }) => kind === "startTransactionalProducer",
   fence: ({ kind }) => kind === "startTransactionalProducer",
@@ -53,26 +59,28 @@ const CAUSES: Readonly<Record<string, (action: Action) => boolean>> = {
     one.kind === "commitTransaction" ||
     one.kind === "abortTransaction" ||
     (one.kind === "stopClient" && !one.crash),
-  timeout: (one) => one.kind === "stopClient" && one.crash,
+  timeout: isCrash,
 };
+
+/** Whether an action is on the client, or the group, that a change is about. */
+function concerns(past: Past, taken: Taken, change: Trigger | Change): boolean {
+  const [{ action }, { event }] = [taken.event, change];
+  if (event.kind === "transactionChanged")
+    return Reflect.get(startOf(past, taken) ?? {}, "transactionalId") === event.transactionalId;
+  if ("client" in action) return clientOf(change as Trigger) === clientName(action.client!);
+  return "group" in action && action.group === event.groupId;
+}
 
 /** The user's action that led to a change of a group or a transaction, or null. */
 export function clientAction(past: Past, change: Trigger | Change): Taken | null {
   const causeOf = ({ event }: Trigger | Change): string =>
     event.kind === "transactionChanged" ? event.cause : event.reason;
   const { event } = change;
-  const isOwn = (taken: Taken): boolean => {
-    const { action } = taken.event;
-    if (event.kind === "transactionChanged")
-      return Reflect.get(startOf(past, taken) ?? {}, "transactionalId") === event.transactionalId;
-    if ("client" in action) return clientOf(change as Trigger) === clientName(action.client!);
-    return "group" in action && action.group === event.groupId;
-  };
   const taken = past
     .before(change)
     .last(
       "actionTaken",
-      (one) => CAUSES[causeOf(change)]?.(one.event.action) === true && isOwn(one),
+      (one) => CAUSES[causeOf(change)]?.(one.event.action) === true && concerns(past, one, change),
     );
   const subjectOf = (one: Trigger | Change): string =>
     isKind(one, "transactionChanged") ? one.event.transactionalId : clientOf(one);
@@ -97,8 +105,8 @@ export function rebalanceCause(past: Past, trigger: Trigger): Finding {
   const why = say`${nodeNoun(trigger.node)} coordinates the group.`;
   const reason = stated(trigger, tell`${GROUP_REASONS[trigger.event.reason]}`, why);
   const taken = clientAction(past, trigger);
-  const earlier = (past.before(trigger).events(trigger.event.kind) as Trigger[]).findLast(
-    (one) => one.event.groupId === trigger.event.groupId && clientOf(one) === clientOf(trigger),
+  const earlier = triggersOf(past.before(trigger), trigger.event.groupId).findLast(
+    (one) => clientOf(one) === clientOf(trigger),
   );
   if (taken === null && earlier?.event.reason === "sessionEnded")
     return shown(tell`${rebalanceCause(past, earlier)}, and it joined again`, reason);
@@ -123,20 +131,18 @@ export function transactionCause(past: Past, change: Change): Maybe<Finding> {
   }
 }
 
-/** Explains a group's or a transaction's wait for a client that has crashed. Null unless one has since `sinceId`. */
-export function explainCrashedClient(
-  past: Past,
-  field: "group" | "transactionalId",
-  name: string,
-  sinceId: number,
-): Answer | null {
+/** Explains a coordinator's wait for the client of a group or a transaction. Null unless one has crashed since `last`. */
+export function explainCrashedClient(past: Past, last: Trigger | Change): Answer | null {
+  const { event } = last;
+  const changes: readonly (Trigger | Change)[] =
+    event.kind === "transactionChanged" ? [last] : triggersOf(past, event.groupId);
   const crash = past.last(
     "actionTaken",
     (one) =>
-      one.id > sinceId &&
-      CAUSES["timeout"]!(one.event.action) &&
-      // A reference omits the colons of a name.
-      String(Reflect.get(startOf(past, one) ?? {}, field)).replaceAll(":", "") === name,
+      one.id > last.id &&
+      isCrash(one.event.action) &&
+      (changes.some((change) => concerns(past, one, change)) ||
+        ("groupId" in event && Reflect.get(startOf(past, one) ?? {}, "group") === event.groupId)),
   );
   if (crash?.event.action.kind !== "stopClient") return null;
   const client = clientName(crash.event.action.client);
@@ -144,4 +150,18 @@ export function explainCrashedClient(
     because(tell`${client} has gone silent`, deed(past, crash, client)),
     tell`A coordinator learns of a crash only from a timeout`,
   ]);
+}
+
+/** The latest request to end a transaction that its coordinator still considers open, or null. */
+export function unfinishedEnd(past: Past, { atUs, event }: Change): RequestRecord | null {
+  const request = past.world.history.requests.findLast(
+    ({ facts, sentAtUs }) =>
+      facts.kind === "transaction" &&
+      facts.api === "endTxn" &&
+      facts.transactionalId === event.transactionalId &&
+      sentAtUs <= past.atUs,
+  );
+  return request && (request.endedAtUs ?? Infinity) >= atUs && event.state === "Ongoing"
+    ? request
+    : null;
 }

@@ -21,7 +21,7 @@ import {
 import { isCampaign } from "./ballot.ts";
 import { explainDefeat } from "./campaign.ts";
 import { explainLeadership, explainQuorum, explainSplit, explainWaiting } from "./cluster.ts";
-import { explainCrashedClient } from "./clients.ts";
+import { explainCrashedClient, type Trigger, unfinishedEnd } from "./clients.ts";
 import { explainDelivery } from "./delivery.ts";
 import { diagramOf } from "./diagram.ts";
 import { crashOrigins } from "./disk.ts";
@@ -200,9 +200,7 @@ const RESOLVERS: Readonly<Record<string, Resolver>> = {
       .events("groupRebalanceBegan", "groupEpochBumped")
       .findLast(({ event }) => "groupId" in event && event.groupId.replaceAll(":", "") === name);
     if (began === undefined || detail !== "") return null;
-    return (
-      explainCrashedClient(past, "group", name, began.id) ?? answerToEvent(past, began.id, events)
-    );
+    return explainCrashedClient(past, began as Trigger) ?? answerToEvent(past, began.id, events);
   },
   transaction: (past, name, detail, events) => {
     const changed = past.last(
@@ -210,10 +208,9 @@ const RESOLVERS: Readonly<Record<string, Resolver>> = {
       ({ event }) => event.transactionalId.replaceAll(":", "") === name,
     );
     if (changed === null || detail !== "") return null;
-    return (
-      explainCrashedClient(past, "transactionalId", name, changed.id) ??
-      answerToEvent(past, changed.id, events)
-    );
+    const request = unfinishedEnd(past, changed);
+    if (request !== null) return explainRequest(past, request);
+    return explainCrashedClient(past, changed) ?? answerToEvent(past, changed.id, events);
   },
   move: about(findPartition, explainMove),
   partition: about(findPartition, explainPartition),

@@ -29,6 +29,7 @@ import {
   tell,
   untraced,
 } from "./answer.ts";
+import { quorumOf } from "./cluster.ts";
 import { arrow, type Marks, type Maybe, span, step } from "./diagram.ts";
 import {
   commitStep,
@@ -43,6 +44,7 @@ import { findLoss } from "./loss.ts";
 import { findPartition } from "./partition.ts";
 import type { EventOf, Past } from "./past.ts";
 import { ProducedRecord } from "./record.ts";
+import { reachesMajority } from "./silence.ts";
 
 /** Explains why a request is still waiting, or why it ended as it did. */
 export function explainRequest(past: Past, request: RequestRecord): Answer {
@@ -461,7 +463,9 @@ function otherRequest({ request, caused }: Exchange): Handling {
       if (proposal === null || isCommitted(past, proposal))
         return [
           queueHead(past, request) ?? tell`${n} has received the request and has not responded yet`,
-          obstacle ? blamed(tell`${n} cannot reach ${nodeNoun(peer)}`, obstacle) : null,
+          obstacle
+            ? blamed(tell`${n} cannot reach ${nodeNoun(peer)}`, obstacle)
+            : !reachesMajority(past, request.node) && quorumOf(past, request.node)[0],
         ];
       const cause = uncommittedCause(past, proposal);
       return [

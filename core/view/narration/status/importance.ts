@@ -26,8 +26,8 @@ export const RANKS = [
   "replicas",
   "service",
   // The outcome of what the user asked for.
-  // A failed attempt matters less than a change that another attempt has made.
-  "failure",
+  // A request that has failed or is still open matters less than a change that it has made.
+  "request",
   "outcome",
   "duplicate",
   // A state in which something is still under way.
@@ -86,7 +86,7 @@ export function rankOf(
       return event.noOpReason === null ? commandRank(event.command, context) : "passing";
     case "requestEnded":
       if (view.tone === "bad") return "duplicate";
-      if (view.tone !== "ok") return REQUESTS.includes(asked.action?.kind) ? "failure" : "response";
+      if (view.tone !== "ok") return REQUESTS.includes(asked.action?.kind) ? "request" : "response";
       return view.importance === 1 ? "response" : served;
     case "transactionChanged":
       if (!asked.transactionalIds.has(event.transactionalId) && view.tone !== "warn") break;

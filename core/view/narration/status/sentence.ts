@@ -14,6 +14,9 @@ import type { Step } from "./step.ts";
 /** How long an event counts as recent. */
 const EVENT_SHOWN_US = 2_500_000;
 
+/** The ranks of the states that do not yield to recent news of a lower rank. */
+const FIRM: readonly Rank[] = ["request", "harm"];
+
 /** The subset of the view used to derive the status sentence and the suggestion. */
 export type Scene = Pick<
   WorldView,
@@ -58,7 +61,7 @@ export interface Sentences {
   /** The fact that "Why?" asks about. */
   readonly subject: string;
   readonly eventId?: number;
-  /** A state yields to a result of a higher rank and, unless it is harm, to recent news. Default: "pending". */
+  /** A state yields to a result of a higher rank and, unless its rank is firm, to recent news. Default: "pending". */
   readonly rank?: Rank;
 }
 
@@ -89,9 +92,9 @@ export function sentenceView(
   const isShown =
     main !== undefined &&
     (main.rank === "disaster" ||
-      (rank !== "harm" &&
-        (waitingProduce(scene)?.sentAtUs ?? -1) < main.atUs &&
-        (weightOf(main) > weightOf({ rank }) || recent.some(({ id }) => id === main.id))));
+      ((waitingProduce(scene)?.sentAtUs ?? -1) < main.atUs &&
+        (weightOf(main) > weightOf({ rank }) ||
+          (!FIRM.includes(rank) && recent.some(({ id }) => id === main.id)))));
   return isShown ? { eventId: main.id, ...(describe(main) ?? state) } : { eventId: 0, ...state };
 }
 

@@ -86,6 +86,7 @@ const KINDS: readonly Kind[] = [
   ranked("raftLeader", campaignsAlone),
   // Only internal topics are left.
   ranked("replicas", (scene) => takesNoWrites(scene, Object.values(scene.partitions))),
+  transacting,
   routine(aboutEntry(entryWaiting)),
   (scene) => (scene.raft?.followed ? null : recordWaiting(scene)),
   ranked("raftLeader", staleLeader),
@@ -93,7 +94,6 @@ const KINDS: readonly Kind[] = [
   catchingUp,
   moving,
   rebalancing,
-  transacting,
   ...[lastFault, nodesUnavailable, faultyLink, lossyNetwork, faultyDisk].map(routine),
   ...[underReplicated, skewedClock, traffic].map(routine),
 ];

@@ -34,24 +34,25 @@ export function rebalancing({ groups }: Scene): Sentences | null {
 }
 
 /** Describes the transactional producer on which the user has last acted, while no result says more. */
-export function transacting({ action, transactions, requests }: Scene): Sentences | null {
+export function transacting({ action, transactions }: Scene): Sentences | null {
   const client = action && "client" in action ? action.client : null;
   const producer = transactions?.producers.find((one) => one.client === client);
   if (!action || producer === undefined) return null;
   const { name, transactionalId: id, state } = producer;
-  const request = requests.findLast((one) => one.client === name && one.kind === "transaction");
+  const subject = `transaction:${id.replaceAll(":", "")}`;
   const why = say`Consumers with read_committed get a transaction's records only after a commit.`;
   if (state === "fenced")
     return {
       what: say`${name} is fenced, so it cannot commit.`,
       why: say`Its coordinator rejects producers with an older epoch.`,
-      subject: `transaction:${id.replaceAll(":", "")}`,
+      subject,
     };
-  if (state === "ending" && request !== undefined)
+  if (state === "ending")
     return {
       what: say`${name} is ending transaction ${id}.`,
       why,
-      subject: `request:${request.id}`,
+      subject,
+      rank: "request",
     };
   return state === "open" || state === "committed" || state === "aborted"
     ? {
