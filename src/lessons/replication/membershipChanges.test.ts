@@ -1,7 +1,7 @@
 import type { WorldView } from "@chronik/core/view";
 import { expect, test } from "vitest";
 import { membersOf } from "../../../ui/scenes/cluster/group.ts";
-import { majorityTallies } from "../../../ui/scenes/cluster/tallies.ts";
+import { majorityTallies } from "../../../ui/scenes/cluster/election/tallies.ts";
 import { Prompter } from "../../session/prompter.ts";
 import { Replay } from "../../session/replay.ts";
 import { lesson } from "./membershipChanges.ts";

@@ -3,9 +3,9 @@ import { useSceneBox } from "../sceneBox.ts";
 import { ROW } from "./clusterLayout.ts";
 import type { ClusterLayout } from "./clusterLayout.ts";
 import type { Race } from "./group.ts";
-import type { Tally } from "./tallies.ts";
-import { STACKED, TallyRow } from "./TallyRow.tsx";
-import { BAR_ROW, Timeouts } from "./Timeouts.tsx";
+import type { Tally } from "./election/tallies.ts";
+import { STACKED, TallyRow } from "./election/TallyRow.tsx";
+import { BAR_ROW, Timeouts } from "./election/Timeouts.tsx";
 
 interface CardsProps {
   readonly panel: ClusterLayout["panel"];

@@ -22,7 +22,7 @@ import {
 import type { Member, Race } from "./group.ts";
 import { Heading } from "./Heading.tsx";
 import type { End } from "./lanes.ts";
-import { Majorities } from "./Majorities.tsx";
+import { Majorities } from "./election/Majorities.tsx";
 import { MemberNode } from "./MemberNode.tsx";
 import { deposerOf, sentVoteOf } from "./memberWords.ts";
 import type { Situation } from "./memberWords.ts";
@@ -37,8 +37,8 @@ import {
   overlapTallies,
   removalTally,
   voteTally,
-} from "./tallies.ts";
-import { Votes } from "./Votes.tsx";
+} from "./election/tallies.ts";
+import { Votes } from "./election/Votes.tsx";
 import { isRecording } from "../../route.ts";
 
 const DETAILS: readonly ClusterDetail[] = ["timers", "votes"];

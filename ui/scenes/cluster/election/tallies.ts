@@ -1,6 +1,6 @@
 import { majorityOf as majorityOfCount } from "@chronik/core/view/parts";
-import { ballotsOf, isUp, isVoter, majorityOf } from "./group.ts";
-import type { Ballot, Member, Removal } from "./group.ts";
+import { ballotsOf, isUp, isVoter, majorityOf } from "../group.ts";
+import type { Ballot, Member, Removal } from "../group.ts";
 
 /** A count of voters against the majority. */
 export interface Tally {

@@ -1,13 +1,13 @@
 import type { ReactNode } from "react";
-import { useView } from "../../pageContext.ts";
-import { Arrow } from "../marks/Arrow.tsx";
-import { useSceneBox } from "../sceneBox.ts";
-import type { RingLayout } from "./clusterLayout.ts";
-import type { Member } from "./group.ts";
-import type { Lane } from "./lanes.ts";
-import { deposerOf, REASONS, sentVoteOf } from "./memberWords.ts";
-import type { Situation } from "./memberWords.ts";
-import { LaneLabel, linkLane } from "./Network.tsx";
+import { useView } from "../../../pageContext.ts";
+import { Arrow } from "../../marks/Arrow.tsx";
+import { useSceneBox } from "../../sceneBox.ts";
+import type { RingLayout } from "../clusterLayout.ts";
+import type { Member } from "../group.ts";
+import type { Lane } from "../lanes.ts";
+import { deposerOf, REASONS, sentVoteOf } from "../memberWords.ts";
+import type { Situation } from "../memberWords.ts";
+import { LaneLabel, linkLane } from "../Network.tsx";
 
 /** In a larger ring, lanes cross, which leaves no room for a rejection's reason. */
 const LABELED_MAX = 3;

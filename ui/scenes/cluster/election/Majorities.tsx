@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import type { RingLayout } from "./clusterLayout.ts";
+import type { RingLayout } from "../clusterLayout.ts";
 import type { Tally } from "./tallies.ts";
 
 interface MajoritiesProps {

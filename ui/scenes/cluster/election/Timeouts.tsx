@@ -1,12 +1,12 @@
 import { useRef } from "react";
 import type { ReactNode } from "react";
-import { useReadout } from "../../shared/hooks/useMotion.ts";
-import { setText } from "../../shared/setText.ts";
-import { Fitting, Label, Span } from "../marks/Label.tsx";
-import { useSceneBox } from "../sceneBox.ts";
-import type { Area } from "./clusterLayout.ts";
-import { longestTimeoutUs, tenths, timeLeftUs, timeoutUs } from "./group.ts";
-import type { Member, Race } from "./group.ts";
+import { useReadout } from "../../../shared/hooks/useMotion.ts";
+import { setText } from "../../../shared/setText.ts";
+import { Fitting, Label, Span } from "../../marks/Label.tsx";
+import { useSceneBox } from "../../sceneBox.ts";
+import type { Area } from "../clusterLayout.ts";
+import { longestTimeoutUs, tenths, timeLeftUs, timeoutUs } from "../group.ts";
+import type { Member, Race } from "../group.ts";
 
 interface TimeoutsProps {
   readonly race: Race;

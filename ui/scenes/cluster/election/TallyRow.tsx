@@ -1,8 +1,8 @@
 import type { ReactNode } from "react";
-import { Fitting, Label, ShapeText, Span } from "../marks/Label.tsx";
-import { placed } from "../marks/paint.ts";
-import { useSceneBox } from "../sceneBox.ts";
-import type { Area } from "./clusterLayout.ts";
+import { Fitting, Label, ShapeText, Span } from "../../marks/Label.tsx";
+import { placed } from "../../marks/paint.ts";
+import { useSceneBox } from "../../sceneBox.ts";
+import type { Area } from "../clusterLayout.ts";
 import type { Tally } from "./tallies.ts";
 
 /** The height of a stacked tally, in multiples of the text size. */
