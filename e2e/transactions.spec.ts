@@ -43,7 +43,7 @@ test("the Lab commits and aborts transactions, which a KIP-848 group reads", asy
 
   await cluster.showPanel("Clients");
   await expect(cluster.region("Group readers")).toContainText("stable, KIP-848, epoch");
-  await expect(page.getByRole("heading", { name: "__consumer_offsets" })).toHaveText("Offsets");
+  await expect(page.getByRole("group", { name: "Internal topics" })).toContainText("Internal");
   await cluster.runCommand("Show the Group scene");
   await expect(page.getByRole("img", { name: "orders-0: c3 reads" })).toBeVisible();
   await expectReplayed(cluster);

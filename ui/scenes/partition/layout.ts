@@ -37,8 +37,9 @@ export function columnsOf(
   [left, right]: readonly [number, number],
   endOffset: number,
   least: number,
+  pitchEm = COLUMN_MIN_EM,
 ): Columns {
-  const pitchMin = (endOffset <= 100 ? COLUMN_MIN_EM : LONG_OFFSET_EM) * em;
+  const pitchMin = (endOffset <= 100 ? pitchEm : LONG_OFFSET_EM) * em;
   const most = Math.max(1, Math.min(COLUMNS_MAX, Math.floor((right - left) / pitchMin)));
   const count = Math.min(most, Math.max(least, endOffset));
   const pitch = (right - left) / count;

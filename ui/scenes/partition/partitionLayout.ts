@@ -91,6 +91,8 @@ export const OVERWRITTEN_EM = 1.8;
 const EXCHANGE_EM = 3.1;
 const CELL_MAX_EM = 6.6;
 const LAG_EM = 10.5;
+/** The column of a running producer's key, such as "k25". */
+const GENERATED_KEY_EM = 2.7;
 
 /** Uses the most detailed arrangement that fits. As a last resort, the last replicas get no row. */
 export function partitionLayout(box: SceneBox, picture: PartitionPicture): PartitionLayout {
@@ -126,8 +128,10 @@ function across(box: SceneBox, { endOffset, isLab, producer }: PartitionPicture)
   const right = width - 0.6 * em;
   const lagWidth = isLab && right - left >= 2.4 * LAG_EM * em ? LAG_EM * em : 0;
   // Under a running producer, the cells start at their final width instead of shrinking with every record.
-  const least = isLab && producer.counts.length > 0 ? Infinity : lagWidth > 0 ? 4 : 5;
-  const logs = columnsOf(box, [left, right - lagWidth], endOffset, least);
+  const logs =
+    isLab && producer.counts.length > 0
+      ? columnsOf(box, [left, right - lagWidth], endOffset, Infinity, GENERATED_KEY_EM)
+      : columnsOf(box, [left, right - lagWidth], endOffset, lagWidth > 0 ? 4 : 5);
   const columns = { ...logs, count: logs.count + Math.floor(lagWidth / logs.pitch) };
   return { hasColumn, bandX, nodeMax, nodeX, labelX, hasLabelsBeside, columns, lagWidth };
 }

@@ -137,10 +137,10 @@ function writersOf(
   { clients, history }: WorldSource,
 ): readonly WriterView[] {
   return clients.flatMap((one) => {
-    if (one.kind !== "producer") return [];
+    if (one.kind === "person") return [];
     const acknowledgedCount = history.acknowledgedCount?.(one.client, topic, partition) ?? 0;
-    // A transactional producer's topic is only the one that it wrote to last.
-    const writes = one.topic === topic || acknowledgedCount > 0;
+    // A processor or a transactional producer may write to other topics than its own.
+    const writes = (one.kind === "producer" && one.topic === topic) || acknowledgedCount > 0;
     return writes ? { client: clientName(one.client), acknowledgedCount } : [];
   });
 }
