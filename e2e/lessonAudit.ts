@@ -245,6 +245,8 @@ function findUnreadableText(minTextPx: number): string[] {
       return above.some((each) => isFilled(each) && !each.contains(element));
     });
     if (isCovered) return "covered by a shape";
+    // Text is always on its own background, although the ends of a rotated line's box are not.
+    if (isFilled(element)) return null;
     const backdrops = new Set(stacks.map((stack) => stack.find(isFilled)));
     return backdrops.size > 1 ? "crosses the edge of a shape" : null;
   }
