@@ -291,8 +291,12 @@ function Others({ picture: { otherNodes, replicas }, layout }: PartProps): React
 function placeOf(stop: Stop, { picture, layout }: PartProps): Point | null {
   const { columns, row, rows, consumer } = layout;
   switch (stop.kind) {
-    case "producer":
-      return centerOf(layout.producer.pill);
+    case "producer": {
+      // A record starts where the arrow does, so that it does not cover the producer's name.
+      const { pill, isColumn } = layout.producer;
+      const [x, y] = centerOf(pill);
+      return isColumn ? [pill.x + pill.width, y] : [x, pill.y + pill.height];
+    }
     case "consumer":
       if (picture.consumer?.client !== stop.client) return null;
       return [middleX(columns, stop.offset), consumer.y + consumer.cellHeight / 2];
