@@ -209,7 +209,7 @@ export interface PlaybackState {
   /** Whether playback slows down automatically after notable events. */
   readonly autoSlow: boolean;
   /** Why playback is slower or faster than the chosen speed; otherwise null. */
-  readonly slowedBy: "result" | "wait" | null;
+  readonly pacedFor: "result" | "wait" | null;
 }
 
 export type StepUnit = "event" | "ready" | "tick";

@@ -35,7 +35,7 @@ export function initialState(): PageState {
       seeking: null,
       stepBy: "event",
       autoSlow: readAutoSlow(),
-      slowedBy: null,
+      pacedFor: null,
     },
     showsRoutine: readShowsRoutine(),
     theme: readTheme(),

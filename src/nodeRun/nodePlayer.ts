@@ -26,7 +26,7 @@ export function createNodePlayer(replay: NodeRunPort, page: PageState): NodeRunP
     brush: null,
     cutDraft: null,
     branch: { name: "", others: [], recordsAtUs: [], ...replay.timeBar },
-    playback: { ...page.playback, endUs, stepBy: "event", slowedBy: null },
+    playback: { ...page.playback, endUs, stepBy: "event", pacedFor: null },
   });
   let nowUs = stall?.atUs ?? endUs;
   let lastWallMs = Infinity;

@@ -51,7 +51,7 @@ function setUp() {
       inPast: false,
       seeking: null,
       autoSlow: true,
-      slowedBy: null,
+      pacedFor: null,
     },
   } as unknown as PageState);
   const frames = createFrameBus();
@@ -288,7 +288,7 @@ describe("pacing", () => {
   const lines = [{ id: 1 }, { id: 2, atUs: 1_004_000, key: "leader", weight: 1, sentence }];
   const RESULT = { timeline: { lines } } as unknown as Partial<WorldView>;
   const WAIT = { wait: { timer: { expiresAtUs: 60_000_000 } } } as Partial<WorldView>;
-  const slowedBy = () => page.store.pending().playback.slowedBy;
+  const pacedFor = () => page.store.pending().playback.pacedFor;
 
   /** Shows a view, and returns the simulated time that the frame after it takes. */
   function frameUs(view: Partial<WorldView>): number {
@@ -306,10 +306,10 @@ describe("pacing", () => {
 
   test("a result slows playback for a while, and the page reports the cause", () => {
     expect(frameUs(RESULT)).toBe((FRAME_MS * 250) / 2);
-    expect(slowedBy()).toBe("result");
+    expect(pacedFor()).toBe("result");
     for (let frame = 0; frame < 50; frame++) frameUs(RESULT);
     expect(frameUs(RESULT)).toBe(FRAME_MS * 250);
-    expect(slowedBy()).toBeNull();
+    expect(pacedFor()).toBeNull();
   });
 
   test("a result that a jump skipped does not slow playback", () => {
@@ -320,7 +320,7 @@ describe("pacing", () => {
   test("with the switch off, the chosen speed is exact", () => {
     page.store.changePlayback({ autoSlow: false });
     expect([frameUs(WAIT), frameUs(RESULT)]).toEqual([FRAME_MS * 250, FRAME_MS * 250]);
-    expect(slowedBy()).toBeNull();
+    expect(pacedFor()).toBeNull();
   });
 
   test("an action during a fast wait is taken at the displayed time", () => {

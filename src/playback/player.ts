@@ -128,7 +128,7 @@ export class Player {
     if (!ACTING.has(command.kind)) return;
     this.#awaited = true;
     // A fast wait is far ahead of the worker, which would skip the action's first results to catch up.
-    if (this.#store.pending().playback.slowedBy === "wait")
+    if (this.#store.pending().playback.pacedFor === "wait")
       this.#shownUs = Math.min(this.#shownUs, Math.max(this.#worldUs, this.#requestedUs));
     // A live cluster takes an action itself, and no frame responds to it.
     if (!this.#port().idle()) this.#store.changePlayback({ isActing: true });
@@ -254,8 +254,8 @@ export class Player {
     const runs = world !== null && this.#timeRuns();
     // Lessons set their own speeds.
     const tempo = runs && shown.autoSlow && lesson === null ? (this.#pace?.tempo ?? null) : null;
-    const slowedBy = tempo?.cause ?? null;
-    if (slowedBy !== shown.slowedBy) this.#store.changePlayback({ slowedBy });
+    const pacedFor = tempo?.cause ?? null;
+    if (pacedFor !== shown.pacedFor) this.#store.changePlayback({ pacedFor });
     if (!runs || this.#jumping) return;
     const moment = this.#moment();
     const leadUs = advanced(

@@ -134,7 +134,7 @@ export class Runner {
     showTheme(theme);
     const embed = presentation?.embed ?? (!presentation && showsRun(before) ? before.embed : null);
     store.change({ ...runState(run), route, theme, embed, problem: lesson?.problem ?? null });
-    store.changePlayback({ endUs: 0, seeking: null, slowedBy: null });
+    store.changePlayback({ endUs: 0, seeking: null, pacedFor: null });
     // The Cluster tab opens runs with other settings, and the Lab is usable while its first run loads.
     const keepsSelection = isFirst || (search === null && before.selection?.kind === "admin");
     this.selector.open(

@@ -51,9 +51,9 @@ export function Transport(): ReactNode {
 }
 
 function clockNote(state: PageState): string {
-  const { slowedBy, inPast } = state.playback;
+  const { pacedFor, inPast } = state.playback;
   if (playDisabledReason(state) !== null) return "ended by a violation";
-  if (slowedBy !== null) return slowedBy === "wait" ? "fast for a wait" : "slow for a result";
+  if (pacedFor !== null) return pacedFor === "wait" ? "fast for a wait" : "slow for a result";
   return inPast && !isRecording(state) ? "an action forks the run" : "";
 }
 
