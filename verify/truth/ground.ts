@@ -197,6 +197,19 @@ export class Ground {
   received = (...query: Parameters<Ground["sent"]>): boolean =>
     this.sent(...query).some(({ handledIn }) => handledIn !== null);
 
+  /** When a controller last handled a broker's heartbeat, or -1. */
+  heardAtUs(controller: number, broker: number): number {
+    const heard = this.#observed.messages.findLast(
+      ({ flight: { from, to, payload }, handledIn }) =>
+        from.id === broker &&
+        to.id === controller &&
+        handledIn !== null &&
+        payload.kind === "request" &&
+        payload.request.api === "brokerHeartbeat",
+    );
+    return heard?.handledIn?.atUs ?? -1;
+  }
+
   /** Whether Raft made such a decision on a message to this node. */
   decided<Kind extends RaftDecision["kind"]>(
     node: number,

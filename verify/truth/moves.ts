@@ -1,4 +1,5 @@
 /** A visitor's moves in a random run. No move reads the view, so a change of wording changes no run. */
+import { nodeId } from "../../core/base/ids.ts";
 import { READ_MODES } from "../../core/broker/consensus/metadataRead.ts";
 import { OWN_CLIENT_ID } from "../../core/sim/client/requests/exchange.ts";
 import type { FaultSpec } from "../../core/sim/client/requests/faultSpec.ts";
@@ -234,7 +235,7 @@ export const RARE_SITUATIONS: Readonly<Record<string, (driver: Driver) => void>>
   "a slow majority": script("kill n3\ndiskFault n2 slow on\nproduce orders 0 key=a value=1"),
   "a shrinking ISR": (driver) => {
     script(
-      "admin reassign orders-0 2,3\nrun 1s\nsetLink n3 n2 isCut=true\nrun 1s\nproduce orders 0 key=a value=1",
+      "admin reassign orders-0 2,3\nrun 1s\nsetLink n3 n2 lossPercent=100\nrun 1s\nproduce orders 0 key=a value=1",
     )(driver);
     const { raft } = driver.leaders[0]!.broker!;
     const { lastIndex } = raft!;
@@ -246,6 +247,19 @@ export const RARE_SITUATIONS: Readonly<Record<string, (driver: Driver) => void>>
   "a replica that catches up": script("kill n3\nrun 5s\nrestart n3\nrun 1ms\nclearFaults"),
   "a restarted leader": script("admin reassign orders-0 2,3\nrun 1s\nkill n2\nrestart n2"),
   "full disks": script("diskFault n1 full on\ndiskFault n2 full on\ncreateTopic more"),
+  "a removed node": script("kill n3\nrun 4s\nremoveNode n3"),
+  "a node that stays down": script("kill n3\nrun 5s\nclearFaults"),
+  "a candidate in a later term": script("setPreVote off\ntimeOut n2\nclearFaults"),
+  "a wiped disk without a majority": script("kill n2\nwipeDisk n3\nrestart n3"),
+  "a fenced broker that loses a write": (driver) => {
+    script("kill n3\nrun 4s\nrestart n3\nrun 50ms\ndiskFault n3 lostCache on")(driver);
+    while (driver.world.writes(nodeId(3)).length === 0) driver.world.stepTimestamp();
+    driver.world.runUntil(driver.world.writes(nodeId(3))[0]!.endsAtUs - 1);
+    driver.act({ kind: "kill", node: 3 });
+  },
+  "a partition that comes back": script(
+    "createTopic single partitionCount=3 replicationFactor=1 minInsyncReplicas=1\nrun 2s\nkill n3\nrun 4s\nrestart n3",
+  ),
   "a slow disk": script("diskFault n3 slow on"),
   "a split network": script("cut n1\ncut n2"),
   "a Raft partition without a majority": script(

@@ -246,6 +246,10 @@ export function* rareVisits(): Generator<Played> {
     }
     yield { visit, texts: texts() };
   }
+  const { run, endsAtUs } = scriptedRun("cluster\nrun 100ms");
+  const visit = new Visit("a cluster that starts", run, null, asSetup(run));
+  visit.reach(run.actions, endsAtUs);
+  yield { visit, texts: visit.page(1) };
 }
 
 const asSetup = ({ actions }: Run): WeakMap<Action, ActionRole> =>

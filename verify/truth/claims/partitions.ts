@@ -124,6 +124,9 @@ const isAcknowledged = ({ outcome }: RequestRecord): boolean =>
 const isRejected = ({ outcome }: RequestRecord): boolean =>
   outcome.kind === "answered" && outcome.errorCode !== ErrorCode.NONE;
 
+const lastState = (g: Ground, transactionalId: string): string | undefined =>
+  g.find(ANY_NODE, "transactionChanged", { transactionalId }).at(-1)?.event.state;
+
 const waitingAt = ({ world }: Ground, n: number): RequestRecord[] =>
   world.history.requests.filter(({ node, outcome }) => node === n && outcome.kind === "waiting");
 
@@ -136,8 +139,10 @@ const hadSynced = (g: Ground, n: number, { facts, outcome }: RequestRecord): boo
 
 export const PARTITION_CLAIMS: readonly Claim[] = [
   // Leaders.
-  state("^<N> is the partition leader of <W> in epoch <D>", (g, n, name, epoch) =>
-    g.inPartition(name, ({ leader, leaderEpoch }) => leader === n && leaderEpoch === epoch),
+  state(
+    "(?:^|The last change: )<N> is the partition leader of <W> in epoch <D>",
+    (g, n, name, epoch) =>
+      g.inPartition(name, ({ leader, leaderEpoch }) => leader === n && leaderEpoch === epoch),
   ),
   state("^Why is <N> the leader of <W>", (g, n, name) =>
     g.inPartition(name, ({ leader }) => leader === n),
@@ -223,7 +228,7 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
   state("^Why is <W> below min ISR", (g, name) => g.inPartition(name, (one) => isBelowMin(g, one))),
   listed("below min ISR", isBelowMin),
   listed(
-    "offline\\. No member",
+    "offline(?=\\. No member)",
     (g, one) =>
       one.group === 0 &&
       (one.leader === 0 || one.isr.every((n) => !g.isUp(n) || g.isOutOfService(n))),
@@ -277,6 +282,21 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
     applied(g, (command) => command.kind === "deleteTopic" && command.topic === topic),
   ),
 
+  // Transactions and groups.
+  state(
+    "^Transaction <W> is <W>(?=[.,])",
+    (g, id, outcome) =>
+      lastState(g, id)?.endsWith(outcome === "committed" ? "Commit" : "Abort") === true,
+  ),
+  state(
+    "^Transaction <W> is \\w+, with all its markers",
+    (g, id) => lastState(g, id)?.startsWith("Complete") === true,
+  ),
+  state("^Transaction <W> waits for its timeout", (g, id) => lastState(g, id) === "Ongoing"),
+  record("^Group <W> has rebalanced", (g, groupId) =>
+    g.had(ANY_NODE, "groupAssigned", { groupId }),
+  ),
+
   // Records.
   record("<N> appended record \\w+ at offset <D>", (g, n, baseOffset) =>
     g.had(n, "recordsAppended", { baseOffset }),
@@ -328,9 +348,11 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
     "offset <D> of <W>. acks=all: the ISR, \\{<L>\\}, has it on disk",
     (g, offset, name, isr) => isr.every((n) => wasDurable(g, n, name, offset)),
   ),
-  record(
-    "offset <D> of <W>. acks=1: the partition leader, <N>, has it on disk",
-    (g, offset, name, n) => wasDurable(g, n, name, offset),
+  record("record <W>. acks=all: the ISR, \\{<L>\\}, has it on disk", (g, key, isr) =>
+    forRecord(g, key, (request) => isr.every((n) => hadSynced(g, n, request))),
+  ),
+  record("record <W>. acks=1: the partition leader, <N>, has it on disk", (g, key, n) =>
+    forRecord(g, key, (request) => hadSynced(g, n, request)),
   ),
   record("The whole ISR \\{<L>\\} had record <W> on disk", (g, isr, key) =>
     forRecord(g, key, (request) => isr.every((n) => hadSynced(g, n, request))),

@@ -28,8 +28,7 @@ function awaitsElection(g: Ground): boolean {
 function awaitsSession(g: Ground, n: number): boolean {
   const since = g.find(g.leader, "roleChanged", { to: "leader" }).at(-1)?.id ?? 0;
   const ended = g.find(ANY_NODE, "brokerSessionEnded", ({ broker }) => broker === n).at(-1);
-  const isOver =
-    ended !== undefined && ended.id > since && g.metadata?.nodes.get(n as NodeId)?.isFenced;
+  const isOver = ended !== undefined && ended.id > since && ended.atUs > g.heardAtUs(g.leader, n);
   return g.leader !== 0 && (!g.isActive(n) || !g.passes(n, g.leader)) && !isOver;
 }
 
@@ -72,8 +71,5 @@ export const WAIT_CLAIMS: readonly Claim[] = [
   ),
   state("^The client waits for a response from <N>", ({ world }, n) =>
     world.history.requests.some(({ node, outcome }) => node === n && outcome.kind === "waiting"),
-  ),
-  state("^The client is retrying", ({ world }) =>
-    world.history.operations.some(({ state: current }) => current === "running"),
   ),
 ];
