@@ -58,6 +58,7 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
     hasRecords && "has-records",
     partition.mode === "raft" && "is-group",
     changes.createdBy !== null && "is-new",
+    changes.shifts.length > 0 && "has-arrows",
     lit && "lit",
   );
   return (
@@ -143,11 +144,7 @@ function Watermark({ name }: { readonly name: string }): ReactNode {
     const offset = world?.partitions[name]?.highWatermark ?? 0;
     return offset < 1000 ? String(offset) : `${Math.floor(offset / 1000)}k`;
   });
-  return (
-    <b title="High watermark" style={{ "--digits": text.length } as CSSProperties}>
-      {text}
-    </b>
-  );
+  return <b style={{ "--digits": text.length } as CSSProperties}>{text}</b>;
 }
 
 interface FootProps extends Pick<ColumnProps, "nodes"> {

@@ -113,8 +113,8 @@ export function ReplicaMark(
   return (
     <span className={className} aria-hidden="true">
       {isLeader || wasLeader ? (
-        <svg viewBox="0 0 10 10">
-          <Pennant x={1} y={10} height={10} />
+        <svg width="11" height="11">
+          <Pennant x={1} y={11} height={11} />
         </svg>
       ) : null}
       {node}
@@ -137,7 +137,7 @@ function Records({ partition, log, offsets, catchUp, layout }: RecordsProps): Re
   const slotOf = (offset: number): number => Math.max(0, offset - first);
   const caughtTo = Math.min(catchUp?.to ?? -1, log.logEndOffset - 1);
   return (
-    <div className="board-records">
+    <div className={classes("board-records", (more > 0 || catchUp !== undefined) && "has-badge")}>
       {offsets.map((offset, at) => {
         const record = log.records.find((one) => one.offset === offset);
         const look = recordLook(offset, record, log, leader, partition.leaderEpoch);
