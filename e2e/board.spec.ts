@@ -29,7 +29,8 @@ test("the board shows a failover in every row and column, and arrow keys reach i
   await expect(cluster.logRow("n1")).toContainText("2no-op");
 
   await page.getByRole("button", { name: "Log of n1" }).focus();
-  await page.keyboard.press("ArrowDown");
+  for (let cell = 0; cell < 3; cell++) await page.keyboard.press("ArrowRight");
+  await expect(cluster.entries("n1").last()).toBeFocused();
   await page.keyboard.press("ArrowRight");
   await expect(cluster.region("Ready").getByRole("button", { name: / of n1, / })).toBeFocused();
   await page.keyboard.press("Enter");

@@ -100,6 +100,8 @@ interface LogsProps {
 
 /** The least width of a cell with an entry's word and subject, with only its word, and with only a record's key. */
 const [SUBJECT_WIDTH, WORD_WIDTH, KEY_WIDTH] = [56, 38, 18];
+/** From this index on, the heading of a column needs the wider cell. */
+const LONG_INDEX = 100;
 const COLUMNS_MIN = 3;
 const GROUP_COLUMNS_MIN = 5;
 /** How long a truncation is pointed out, in simulated time. */
@@ -125,7 +127,7 @@ export const Logs = memo(function Logs({ nodes, width, hasReady }: LogsProps): R
   const groupCount = Math.max(GROUP_COLUMNS_MIN, Math.min(head.columns.length, fitting(KEY_WIDTH)));
   const columns = isGroup
     ? lastColumns(last, groupCount)
-    : foldedColumns(last, fitting(WORD_WIDTH), head, rows);
+    : foldedColumns(last, fitting(last < LONG_INDEX ? WORD_WIDTH : SUBJECT_WIDTH), head, rows);
   const count = isGroup ? groupCount : Math.max(columns.length, fitting(SUBJECT_WIDTH));
   const recent = useMemo(() => recentLabels(head), [head]);
   const labelOf = (row: LogRowView, { from, to }: LogColumn): ColumnLabel => {
@@ -217,7 +219,8 @@ const edge = (columns: readonly LogColumn[], index: number): CSSProperties =>
 
 /** A column's indexes. A range that is too long for it shows only its end. */
 function Range({ from, to, isLinked }: LogColumn & { readonly isLinked: boolean }): ReactNode {
-  const text = from === to ? countText(to) : to < 100 ? `${from}–${to}` : `…${countText(to)}`;
+  const text =
+    from === to ? countText(to) : to < LONG_INDEX ? `${from}–${to}` : `…${countText(to)}`;
   return <span className={isLinked ? "is-linked" : undefined}>{text}</span>;
 }
 

@@ -59,6 +59,7 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
     partition.mode === "raft" && "is-group",
     changes.createdBy !== null && "is-new",
     changes.shifts.length > 0 && "has-arrows",
+    partition.move?.members !== undefined && "has-members",
     lit && "lit",
   );
   return (
@@ -97,6 +98,7 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
           <Slot
             key={node}
             {...{ partition, node, changes, offsets, layout }}
+            endsBand={at + 1 < nodes.length ? !partition.isr.includes(nodes[at + 1]!) : !hasNotes}
             isCrossed={crossed.length === 2 && at >= crossed[0]! && at < crossed[1]!}
             catchUp={catchUps.find((one) => one.node === node)}
           />
@@ -126,7 +128,7 @@ export function columnFrame(
 }
 
 /** A narrow column keeps only the number, under its topic's heading. */
-export function ColumnName({ name }: { readonly name: string }): ReactNode {
+export const ColumnName = memo(function ColumnName({ name }: { readonly name: string }): ReactNode {
   return (
     <>
       <span className="cut-short" translate="no">
@@ -136,7 +138,7 @@ export function ColumnName({ name }: { readonly name: string }): ReactNode {
       {numberOf(name)}
     </>
   );
-}
+});
 
 /** Separate from its column, which without records ignores them. */
 function Watermark({ name }: { readonly name: string }): ReactNode {

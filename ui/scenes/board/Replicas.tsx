@@ -1,4 +1,5 @@
 import type { CatchUpView, PartitionView, RecordView, ReplicaLogView } from "@chronik/core/view";
+import { memo } from "react";
 import type { ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { countText } from "../../shared/countText.ts";
@@ -23,6 +24,8 @@ interface SlotProps {
   readonly layout: ColumnLayout;
   /** Whether the arrow to a new leader passes under the mark. */
   readonly isCrossed: boolean;
+  /** Whether the ISR's band stops below this slot. */
+  readonly endsBand: boolean;
 }
 
 /** A node's place in a partition's column: its replica, the outline of one that has moved away, or nothing. */
@@ -34,6 +37,7 @@ export function Slot({
   catchUp,
   layout,
   isCrossed,
+  endsBand,
 }: SlotProps): ReactNode {
   const log = partition.replicaLogs.find((one) => one.node === node);
   const wasLeader = changes.formerLeader === node;
@@ -57,6 +61,7 @@ export function Slot({
         "board-slot",
         hasNote && "offers-why",
         partition.isr.includes(node) && "in-isr",
+        endsBand && "ends-band",
       )}
       {...(offsets && { role: "group", "aria-label": label })}
     >
@@ -98,7 +103,7 @@ function replicaNote(
 type MarkState = "isLeader" | "wasLeader" | "isDown" | "isOut" | "isNew" | "isGone";
 
 /** A replica is a square: solid with a pennant for the partition leader, outlined for a follower. */
-export function ReplicaMark(
+export const ReplicaMark = memo(function ReplicaMark(
   props: { readonly node: string } & Partial<Record<MarkState, boolean>>,
 ): ReactNode {
   const { node, isLeader, wasLeader, isDown, isOut, isNew, isGone } = props;
@@ -120,7 +125,7 @@ export function ReplicaMark(
       {node}
     </span>
   );
-}
+});
 
 interface RecordsProps extends Pick<SlotProps, "partition" | "catchUp" | "layout"> {
   readonly log: ReplicaLogView;

@@ -1,4 +1,5 @@
 import type { LogCellView } from "@chronik/core/view";
+import { memo } from "react";
 import type { ComponentProps, ReactNode } from "react";
 import type { PageState, Selection } from "../../page.ts";
 import { usePage } from "../../pageContext.ts";
@@ -50,7 +51,13 @@ interface TileProps extends ComponentProps<"span"> {
 }
 
 /** An entry or a record with the looks of the scenes' `Cell`, as a box that its text and the grid size. */
-export function Tile({ look, hue, className = "", style, ...rest }: TileProps): ReactNode {
+export const Tile = memo(function Tile({
+  look,
+  hue,
+  className = "",
+  style,
+  ...rest
+}: TileProps): ReactNode {
   const isLong = typeof rest.children === "string" && rest.children.length > 2;
   return (
     <span
@@ -59,7 +66,7 @@ export function Tile({ look, hue, className = "", style, ...rest }: TileProps): 
       {...rest}
     />
   );
-}
+});
 
 /** A record's key, or its value if it has none. Keys in a series differ at their end, so that is what stays. */
 export function recordText(
