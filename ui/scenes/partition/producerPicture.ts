@@ -7,7 +7,7 @@ import { isSameRecord, lacks, phrase, recordPicture } from "./picture.ts";
 import type { Focus, Phrase, RecordPicture, Why } from "./picture.ts";
 
 /** The client that sends the user's records. */
-export const USER = "c1";
+const USER = "c1";
 
 /** The clients that write to a partition or topic. */
 export interface Senders {
