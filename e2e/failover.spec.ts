@@ -64,7 +64,7 @@ test("a request to a powered-off partition leader times out, and is retried at i
   await expect(cluster.requests().first()).not.toContainText(`via ${leader}`);
   await cluster.at(sentAt + 0.5);
   await expect(page.getByRole("heading", { level: 1 })).toHaveText(
-    `The client is waiting for ${leader}, which is powered off.`,
+    `orders-0 waits for ${leader}'s session to expire.`,
   );
 });
 
