@@ -53,7 +53,7 @@ export const reportedOnDisk = (report: RichText, liars: readonly number[]): Rich
 export const partitionList = (all: readonly Noun[]): RichText =>
   all.length > 2
     ? say`${capitalize(spelled(all.length))} partitions`
-    : joined(all.map((one) => [one]));
+    : joined(all.toSorted((a, b) => (a.text < b.text ? -1 : 1)).map((one) => [one]));
 
 const NAME_LENGTH_MAX = 12;
 

@@ -18,9 +18,9 @@ import {
   tell,
 } from "./answer.ts";
 import { explainCampaign, explainDefeat } from "./campaign.ts";
-import { rebalanceCause, transactionCause, triggerOf } from "./clients.ts";
-import { withDelay } from "./delay.ts";
-import { questionOf } from "./question.ts";
+import { rebalanceCause, transactionCause, triggerOf } from "./results/clients.ts";
+import { withDelay } from "./results/delay.ts";
+import { questionOf } from "./results/question.ts";
 import { explainWaiting } from "./cluster.ts";
 import { explainCommand } from "./metadata/command.ts";
 import { arrow, hasStep, type Maybe, step } from "./diagram.ts";

@@ -21,7 +21,7 @@ import {
 import { isCampaign } from "./ballot.ts";
 import { explainDefeat } from "./campaign.ts";
 import { explainLeadership, explainQuorum, explainSplit, explainWaiting } from "./cluster.ts";
-import { explainCrashedClient, type Trigger, unfinishedEnd } from "./clients.ts";
+import { explainCrashedClient, type Trigger, unfinishedEnd } from "./results/clients.ts";
 import { explainDelivery } from "./delivery.ts";
 import { diagramOf } from "./diagram.ts";
 import { crashOrigins } from "./disk.ts";

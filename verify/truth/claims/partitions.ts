@@ -163,12 +163,21 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
   ),
 
   record("^<S> have new leaders", (g, subject) => areAll(subject, changedLeaders(g, isFailover))),
-  record("^<S> have their leaders back", (g, subject) =>
-    areAll(
+  record("^<S> have their leaders back", (g, subject) => {
+    // A leader also starts a new epoch to cancel an ISR change.
+    const isCanceling = (one: LeaderChange): boolean =>
+      g.anyTime
+        .find(
+          ANY_NODE,
+          "leaderProposed",
+          (other) => nameOf(other) === nameOf(one) && other.leader === one.to,
+        )
+        .at(-1)?.event.cause === "isrChangeLost";
+    return areAll(
       subject,
-      changedLeaders(g, ({ from, to }) => from === to),
-    ),
-  ),
+      changedLeaders(g, (one) => one.from === one.to && !isCanceling(one)),
+    );
+  }),
   record("^<S> are online", (g, subject) =>
     areAll(
       subject,

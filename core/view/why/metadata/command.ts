@@ -10,7 +10,7 @@ import { explainRemoval, explainReturn, joinCause } from "./member.ts";
 import { explainMove, explainMoved } from "./move.ts";
 import { explainIsrChange, explainLeaderChange, findPartition } from "../partition.ts";
 import type { EventOf, Past } from "../past.ts";
-import { withSiblings } from "../siblings.ts";
+import { withSiblings } from "../results/siblings.ts";
 
 type Applied = EventOf<"commandApplied">;
 type Of<Kind> = Extract<MetadataCommand, { readonly kind: Kind }>;

@@ -1,12 +1,12 @@
-import type { CausedEvent } from "../../sim/index.ts";
-import { isInternal } from "../cluster/partitionView.ts";
-import { nodeList, partitionNoun } from "../narration/richText.ts";
-import { type Answer, blamedEach, shown, tell } from "./answer.ts";
-import { distinct, hasStep } from "./diagram.ts";
-import type { Fault } from "./faults.ts";
-import { fenceCause, fenceOf } from "./fence.ts";
-import { findPartition, leaveCause } from "./partition.ts";
-import { type EventOf, isKind, type Past } from "./past.ts";
+import type { CausedEvent } from "../../../sim/index.ts";
+import { isInternal } from "../../cluster/partitionView.ts";
+import { nodeList, partitionNoun } from "../../narration/richText.ts";
+import { type Answer, blamedEach, shown, tell } from "../answer.ts";
+import { distinct, hasStep } from "../diagram.ts";
+import type { Fault } from "../faults.ts";
+import { fenceCause, fenceOf } from "../fence.ts";
+import { findPartition, leaveCause } from "../partition.ts";
+import { type EventOf, isKind, type Past } from "../past.ts";
 
 type Applied = EventOf<"commandApplied">;
 

@@ -1,11 +1,11 @@
-import type { Action, CausedEvent, RequestRecord } from "../../sim/index.ts";
-import { clientName } from "../cluster/eventContext.ts";
-import { GROUP_REASONS } from "../narration/events/groupEventView.ts";
-import { nodeName, nodeNoun, say } from "../narration/richText.ts";
-import { deed } from "./action.ts";
-import { type Answer, answer, type Finding, opening, shown, stated, tell } from "./answer.ts";
-import type { Maybe } from "./diagram.ts";
-import { type EventOf, isKind, type Past } from "./past.ts";
+import type { Action, CausedEvent, RequestRecord } from "../../../sim/index.ts";
+import { clientName } from "../../cluster/eventContext.ts";
+import { GROUP_REASONS } from "../../narration/events/groupEventView.ts";
+import { nodeName, nodeNoun, say } from "../../narration/richText.ts";
+import { deed } from "../action.ts";
+import { type Answer, answer, type Finding, opening, shown, stated, tell } from "../answer.ts";
+import type { Maybe } from "../diagram.ts";
+import { type EventOf, isKind, type Past } from "../past.ts";
 
 type Taken = EventOf<"actionTaken">;
 type Change = EventOf<"transactionChanged">;
@@ -67,7 +67,7 @@ function concerns(past: Past, taken: Taken, change: Trigger | Change): boolean {
   const [{ action }, { event }] = [taken.event, change];
   if (event.kind === "transactionChanged")
     return Reflect.get(startOf(past, taken) ?? {}, "transactionalId") === event.transactionalId;
-  if ("client" in action) return clientOf(change as Trigger) === clientName(action.client!);
+  if ("client" in action) return clientOf(change as Trigger) === clientName(action.client);
   return "group" in action && action.group === event.groupId;
 }
 

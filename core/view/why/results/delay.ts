@@ -1,6 +1,6 @@
-import type { Action, CausedEvent, Delivery } from "../../sim/index.ts";
-import { USER_CLIENT } from "../cluster/eventContext.ts";
-import { isInternal } from "../cluster/partitionView.ts";
+import type { Action, CausedEvent, Delivery } from "../../../sim/index.ts";
+import { USER_CLIENT } from "../../cluster/eventContext.ts";
+import { isInternal } from "../../cluster/partitionView.ts";
 import {
   joined,
   nodeName,
@@ -8,20 +8,20 @@ import {
   partitionNoun,
   plainText,
   say,
-} from "../narration/richText.ts";
-import type { RichText, TopicPartition } from "../narration/richText.ts";
-import { askedFor, lastCommand } from "./action.ts";
-import { type Answer, blamedAll, blamedEach, type Finding, shown, tell } from "./answer.ts";
+} from "../../narration/richText.ts";
+import type { RichText, TopicPartition } from "../../narration/richText.ts";
+import { askedFor, lastCommand } from "../action.ts";
+import { type Answer, blamedAll, blamedEach, type Finding, shown, tell } from "../answer.ts";
 import { clientAction, decisionOf, triggerOf } from "./clients.ts";
-import { distinct, hasStep } from "./diagram.ts";
-import { commitOf, holdersOf, majorityFor } from "./entry.ts";
-import type { Fault } from "./faults.ts";
-import { fenceCause, fenceOf } from "./fence.ts";
-import { fetches, isAbout } from "./fetch.ts";
-import { findPartition, leaveCause, type Partition } from "./partition.ts";
-import { type EventOf, isRaft, type Past, raftMessage } from "./past.ts";
-import { injection } from "./request.ts";
-import { Voters } from "./voters.ts";
+import { distinct, hasStep } from "../diagram.ts";
+import { commitOf, holdersOf, majorityFor } from "../entry.ts";
+import type { Fault } from "../faults.ts";
+import { fenceCause, fenceOf } from "../fence.ts";
+import { fetches, isAbout } from "../fetch.ts";
+import { findPartition, leaveCause, type Partition } from "../partition.ts";
+import { type EventOf, isRaft, type Past, raftMessage } from "../past.ts";
+import { injection } from "../request.ts";
+import { Voters } from "../voters.ts";
 
 type Taken = EventOf<"actionTaken">;
 

@@ -1,5 +1,5 @@
-import type { CausedEvent } from "../../sim/index.ts";
-import { nodeName, partitionNoun } from "../narration/richText.ts";
+import type { CausedEvent } from "../../../sim/index.ts";
+import { nodeName, partitionNoun } from "../../narration/richText.ts";
 
 /** The question about an event that records its own cause. Null for one that is never the headline. */
 export function questionOf({ node, event }: CausedEvent): string | null {
