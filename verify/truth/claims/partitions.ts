@@ -48,12 +48,22 @@ function changesSinceAction<Kind extends "isrChanged" | "partitionLeaderChanged"
   const firsts = applications.flatMap(({ id, node, atUs, event: { index, command } }, at) => {
     const isFirst = index > newest;
     newest = Math.max(newest, index);
-    if (!isFirst || id < sinceId || !commands.includes(command.kind)) return [];
+    if (!isFirst) return [];
     const endId = applications[at + 1]?.id ?? Infinity;
-    return g.find(node, kind).filter((one) => one.atUs === atUs && id < one.id && one.id < endId);
+    return g
+      .find(node, kind)
+      .filter((one) => one.atUs === atUs && id < one.id && one.id < endId && isUsers(one.event))
+      .map(({ event }) => ({ event, isCounted: id > sinceId && commands.includes(command.kind) }));
   });
-  const changes = firsts.map(({ event }) => event).filter(isUsers);
-  return [...groupBy(changes, nameOf).values()];
+  return [...groupBy(firsts, ({ event }) => nameOf(event)).values()]
+    .map((all) =>
+      all.flatMap(({ event, isCounted }, at) => {
+        // A broker that has just started does not know the earlier state.
+        const from = all[at - 1]?.event.to ?? event.from;
+        return isCounted ? [{ ...event, from } as typeof event] : [];
+      }),
+    )
+    .filter((changes) => changes.length > 0);
 }
 
 type LeaderChange = EventOf<"partitionLeaderChanged">["event"];
