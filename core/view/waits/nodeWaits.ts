@@ -40,7 +40,7 @@ export function workingLeader(scene: Scene): NodeView | null {
 export function electionWaits(scene: Scene): WaitView[] {
   const leaders = nodesOf(scene).filter((node) => node.role === "leader" && isActive(node));
   const able = nodesOf(scene).filter((node) => node.timer !== null && hasMajority(scene, node));
-  if (isVoting(scene, able)) return [];
+  if (leaders.some((leader) => hasMajority(scene, leader)) || isVoting(scene, able)) return [];
   const isFirst = able.every(({ role }) => role === "follower");
   return able
     .filter(({ name, term }) =>
@@ -115,7 +115,13 @@ export function lagWaits(world: WorldSource, scene: Scene, leader: Timekeeper): 
   return scene.pending.flatMap(({ node, partition, awaitedNodes }) =>
     awaitedNodes.flatMap((name): WaitView[] => {
       const [follower, place] = [scene.nodes[name], scene.partitions[partition]];
-      if (node !== leader.name || !follower || !place || !faultOf(scene, follower, node)) return [];
+      if (
+        node !== leader.name ||
+        !follower ||
+        place?.leader !== node ||
+        !faultOf(scene, follower, node)
+      )
+        return [];
       const progress = leader.broker.led.get(partition)?.followers.get(nodeId(follower.id));
       if (progress === undefined) return [];
       const n = nameNoun(name);
