@@ -280,7 +280,7 @@ export class Projector {
       configurationOf: (node: number) => context.configurationOf(node),
       diskOf: (name: string) => this.#diskOf(world, name)?.disk ?? null,
     };
-    const wait = this.#isFactual ? null : waitView(world, state);
+    const wait = this.#isFactual ? null : waitView(world, state, this.#metadata.metadata);
     const scene = { ...state, wait };
     return {
       ...slices,

@@ -209,3 +209,34 @@ test("a record that a new leader has replaced can no longer be committed", () =>
   while (replay.runChunk(run.actions, endsAtUs).kind === "unfinished");
   expect(plainText(replay.view().sentence.what)).toBe("Record a on n1 can no longer be committed.");
 });
+
+test("beside internal topics, a count says that it leaves them out", () => {
+  const { headline, lines } = atRest(`${GROUP}; kill n1`, 9);
+  expect(headline).toBe("Three of your partitions have new leaders.");
+  expect(lines).toContain("n1 left nine ISRs of your topics.");
+  expect(atRest(`${GROUP}; kill n1`, 9, 3, 0.5).headline).toMatch(/^Three of your partitions wait/);
+  expect(
+    atRest(`${GROUP}; kill n1; run 5s; cut n3; run 5s; powerCut; powerOn`, 9).headline,
+  ).not.toMatch(/^\w+ partitions/);
+});
+
+test("a Raft partition without its leader waits for an election, not for a session", () => {
+  const steps = "createTopic r replicationMode=raft partitionCount=3; run 4s; cut n3";
+  const { headline, why } = atRest(steps, 1, 5, 0.5);
+  expect(headline).toBe("r-2 waits for an election timeout.");
+  expect(why()).toContain("isolated n3");
+});
+
+test("the answer about an offline partition does not blame the fault of a replica that is back", () => {
+  const steps = "kill n1; run 7s; kill n2; run 7s; kill n3; run 7s; restart n1";
+  const { headline, why } = atRest(steps, 1, 7);
+  expect(headline).toBe("orders-0 is offline.");
+  expect(why()).not.toContain("powered off n1");
+  expect(why()).toContain("ISR");
+});
+
+test("a producer's retry does not outrank the failover that caused it", () => {
+  const steps =
+    "startProducer c2 orders idempotent=true recordsPerSecond=40; run 2s; powerCut; run 3s; powerOn";
+  expect(atRest(steps, 3, 5, 14).headline).not.toContain("already has that batch");
+});

@@ -49,10 +49,10 @@ export const reportedOnDisk = (report: RichText, liars: readonly number[]): Rich
     ? say`${report} on disk, but ${nodeList(liars)}'s disk lied.`
     : say`${report} on disk, but the disks of ${nodeList(liars)} lied.`;
 
-/** The start of a sentence about partitions: the names of one or two, or else their number. */
-export const partitionList = (all: readonly Noun[]): RichText =>
+/** The start of a sentence about partitions: the names of one or two, or else their number, which may leave out the internal ones. */
+export const partitionList = (all: readonly Noun[], omitsInternal: boolean): RichText =>
   all.length > 2
-    ? say`${capitalize(spelled(all.length))} partitions`
+    ? say`${capitalize(spelled(all.length))} ${omitsInternal ? "of your " : ""}partitions`
     : joined(all.toSorted((a, b) => (a.text < b.text ? -1 : 1)).map((one) => [one]));
 
 const NAME_LENGTH_MAX = 12;

@@ -1,21 +1,17 @@
 /** The timers with which nodes notice that another one has failed. */
 import { nodeId } from "../../base/ids.ts";
 import { isLinkCut } from "../../base/links.ts";
+import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
+import { groupMembers, statusOf } from "../cluster/followedGroup.ts";
+import { electionState, isVoteUnsynced } from "../cluster/nodeView.ts";
 import { isInternal } from "../cluster/partitionView.ts";
 import { faultOf, reachableVoters } from "../cluster/reach.ts";
 import type { NodeView } from "../model/node.ts";
 import type { PartitionView } from "../model/partition.ts";
 import type { RichText } from "../model/text.ts";
 import type { WaitView } from "../model/wait.ts";
-import {
-  capitalize,
-  nameNoun,
-  nodeName,
-  partitionNoun,
-  say,
-  spelled,
-} from "../narration/richText.ts";
-import { formMajority, isActive, nodesOf } from "../narration/status/sceneWords.ts";
+import { nameNoun, nodeName, partitionNoun, say } from "../narration/richText.ts";
+import { formMajority, isActive, listOf, nodesOf } from "../narration/status/sceneWords.ts";
 import type { WorldSource } from "../source.ts";
 import type { Scene, Timekeeper } from "./timers.ts";
 
@@ -37,10 +33,11 @@ export function workingLeader(scene: Scene): NodeView | null {
 }
 
 /** The timers of the voters that could be elected, unless a leader resets them or votes are being collected. */
-export function electionWaits(scene: Scene): WaitView[] {
+export function electionWaits(scene: Scene, group: number): WaitView[] {
   const leaders = nodesOf(scene).filter((node) => node.role === "leader" && isActive(node));
   const able = nodesOf(scene).filter((node) => node.timer !== null && hasMajority(scene, node));
-  if (leaders.some((leader) => hasMajority(scene, leader)) || isVoting(scene, able)) return [];
+  if (leaders.some((leader) => hasMajority(scene, leader)) || isVoting(scene, group, able))
+    return [];
   const isFirst = able.every(({ role }) => role === "follower");
   return able
     .filter(({ name, term }) =>
@@ -59,19 +56,53 @@ export function electionWaits(scene: Scene): WaitView[] {
     }));
 }
 
-function isVoting({ flights, nowUs, raft }: Scene, able: readonly NodeView[]): boolean {
+function isVoting({ flights, nowUs }: Scene, own: number, able: readonly NodeView[]): boolean {
   const isAble = (name: string): boolean => able.some((node) => node.name === name);
   return (
     able.some(({ isVoteUnsynced }) => isVoteUnsynced) ||
     flights.some(
       ({ kind, group = 0, from, to, lostAtUs, arrivesAtUs }) =>
         (kind === "vote" || kind === "preVote") &&
-        group === (raft?.followed?.group ?? 0) &&
+        group === own &&
         (lostAtUs ?? arrivesAtUs) > nowUs &&
         isAble(from) &&
         isAble(to),
     )
   );
+}
+
+/** The election timers of the first of the user's Raft partitions whose leader is cut off from its majority. */
+export function partitionElectionWaits(
+  world: WorldSource,
+  scene: Scene,
+  metadata: ClusterMetadata,
+): WaitView[] {
+  for (const { name, topic, mode, leader, replicas } of Object.values(scene.partitions)) {
+    const partition = metadata.partitions.get(name);
+    if (mode !== "raft" || isInternal(topic) || leader === null || partition === undefined)
+      continue;
+    const nodes = replicas.flatMap((one) => scene.nodes[one] ?? []);
+    const reached = reachableVoters(scene, leader, nodes).map((one) => one.name);
+    if (reached.includes(leader) && 2 * reached.length > nodes.length) continue;
+    const waits = electionWaits(groupScene(world, scene, partition), partition.group);
+    const what = say`${partitionNoun(partition)} waits for an election timeout.`;
+    if (waits.length > 0)
+      return waits.map((one) => ({ ...one, what, subject: `partition:${name}` }));
+  }
+  return [];
+}
+
+/** The scene with each node's role and timer in a partition's group. */
+function groupScene(world: WorldSource, scene: Scene, partition: PartitionMetadata): Scene {
+  const members = groupMembers(world, partition).map((member): [string, NodeView] => {
+    const [name, status] = [nodeName(member.node), statusOf(member)];
+    const isVoter = partition.replicas.includes(member.node);
+    const membership = isVoter ? "voter" : "outside";
+    const state = electionState(world, member, status, isVoter);
+    const isUnsynced = isVoteUnsynced(status, member.broker?.storage);
+    return [name, { ...scene.nodes[name]!, ...state, membership, isVoteUnsynced: isUnsynced }];
+  });
+  return { ...scene, nodes: Object.fromEntries(members) };
 }
 
 /** The controller's sessions with the brokers whose heartbeats cannot reach it. */
@@ -95,7 +126,8 @@ export function sessionWaits(scene: Scene, controller: Timekeeper): WaitView[] {
 }
 
 /** Names the user's partitions that the node leads, or in which it holds up a record. */
-function whoWaitsFor({ partitions, pending }: Scene, node: string): RichText {
+function whoWaitsFor(scene: Scene, node: string): RichText {
+  const { partitions, pending } = scene;
   const isHeldUp = ({ name, leader }: PartitionView): boolean =>
     leader === node ||
     pending.some(
@@ -105,8 +137,7 @@ function whoWaitsFor({ partitions, pending }: Scene, node: string): RichText {
     (one) => one.mode === "isr" && !isInternal(one.topic) && isHeldUp(one),
   );
   if (blocked.length === 0) return say`The controller waits`;
-  if (blocked.length === 1) return say`${partitionNoun(blocked[0]!)} waits`;
-  return say`${capitalize(spelled(blocked.length))} partitions wait`;
+  return say`${listOf(scene, blocked)} ${blocked.length === 1 ? "waits" : "wait"}`;
 }
 
 /** The followers that hold up a record, and cannot fetch it from the partition's leader. */

@@ -33,7 +33,7 @@ test.each([
   ["pause n1; run 200ms", "orders-0 waits for n1's session to expire.", "brokerSessionEnded"],
   [
     `kill n3; ${SEND}; run 200ms`,
-    "Two partitions wait for n3's session to expire.",
+    "orders-0 and orders-2 wait for n3's session to expire.",
     "brokerSessionEnded",
   ],
   [

@@ -112,7 +112,14 @@ export function explainWaiting(past: Past): Answer {
     unreachableVoters(past, node).length === 0
       ? "every voter"
       : past.voters(node).shareOf([node, ...peers]);
-  const calm = tell`No election is needed, because ${n} leads ${term} and can reach ${reached}`;
+  const hasOtherGroups =
+    past.group === 0 &&
+    past.last(
+      "commandApplied",
+      ({ event: { command } }) =>
+        command.kind === "createTopic" && command.config.replicationMode === "raft",
+    ) !== null;
+  const calm = tell`No election is needed${hasOtherGroups ? " for the metadata log" : ""}, because ${n} leads ${term} and can reach ${reached}`;
   const won = electionStep(leader, say`It still leads.`);
   return answer(
     "waiting",

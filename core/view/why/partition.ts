@@ -174,6 +174,16 @@ export function explainPartition(past: Past, partition: Partition): Answer {
         ? tell`The controller replaces it once its session expires, which takes ${duration(past.world.options.brokerSessionTimeoutUs)} and needs a Raft leader`
         : tell`The partition's Raft group must elect another one, and report it to the controller`,
     ]);
+  const unreached = replicas.filter((node) => past.obstacle(leader, node) !== null);
+  if (group !== 0 && leader !== 0 && !partition.isMoving && 2 * unreached.length >= replicas.length)
+    return answer("offline", `Why does ${name} need another leader?`, [
+      blamedAll(
+        unreached,
+        (node) => past.obstacle(leader, node),
+        (all) => tell`${nodeNoun(leader)} cannot reach ${all}`,
+      ),
+      tell`The partition's Raft group must elect another one, and report it to the controller`,
+    ]);
   const missing = replicas.filter((node) => group === 0 && isr?.includes(node) === false);
   const isOffline = led !== undefined && leader === 0;
   if (isr !== undefined && !isOffline && group === 0 && isr.length < minIsr)
@@ -560,7 +570,7 @@ function appointment(
   const obstacle = (node: number): Fault | null => past.obstacle(proposal.node, node);
   const unable =
     others.length > 0 &&
-    others.every(obstacle) &&
+    others.every((node) => obstacle(node) && now.obstacle(proposal.node, node)) &&
     shown(
       blamedAll(others, obstacle, (all) => tell`${all} could not take over`),
       reason,

@@ -36,7 +36,7 @@ const SLOTS: { readonly [Name in keyof Slots]: readonly [RegExp, (text: string) 
     D: [/\b(\d+)/, Number],
     C: [new RegExp(`\\b(${COUNT})\\b`), parseCount],
     S: [
-      new RegExp(`((?:${COUNT}) partitions|[\\w.-]+-\\d+(?: and [\\w.-]+-\\d+)?)`),
+      new RegExp(`((?:${COUNT}) (?:of your )?partitions|[\\w.-]+-\\d+(?: and [\\w.-]+-\\d+)?)`),
       (text) =>
         text.endsWith(" partitions") ? parseCount(text.split(" ")[0]!) : text.split(" and "),
     ],

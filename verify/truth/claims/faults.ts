@@ -153,8 +153,9 @@ export const FAULT_CLAIMS: readonly Claim[] = [
       g.voters(n).length === all &&
       g.voters(n).filter((one) => g.reaches(n, one)).length === reached,
   ),
-  state("No election is needed, because <N> leads term <D>", (g, n, term) =>
-    g.voters(n).every((one) => !g.reaches(n, one) || (g.term(one) ?? 0) <= term),
+  state(
+    "No election is needed(?: for the metadata log)?, because <N> leads term <D>",
+    (g, n, term) => g.voters(n).every((one) => !g.reaches(n, one) || (g.term(one) ?? 0) <= term),
   ),
   state("^<N> is the Raft leader.* [Tt]he others still form a majority", (g, n) =>
     g.reachesMajority(n),

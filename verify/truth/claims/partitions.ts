@@ -212,11 +212,11 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
   // ISRs.
   record("<L> join(?:ed)? the ISR of <W>", (g, nodes, name) => haveMoved(g, name, nodes, true)),
   record("<L> (?:left|leave) the ISR of <W>", (g, nodes, name) => haveMoved(g, name, nodes, false)),
-  record("^<L> <W> <C> ISRs\\.", (g, nodes, verb, count) => {
+  record("^<L> <W> <C> ISRs(?: of your topics)?\\.", (g, nodes, verb, count) => {
     const changes = isrChanges(g, verb === "joined");
     return changes.length === count && changes.every((one) => areSame(one, nodes));
   }),
-  record("^<L> <W> <C> ISRs in total", (g, nodes, verb, count) => {
+  record("^<L> <W> <C> ISRs(?: of your topics)? in total", (g, nodes, verb, count) => {
     const changes = isrChanges(g, verb === "joined");
     return changes.length === count && areSame([...new Set(changes.flat())], nodes);
   }),

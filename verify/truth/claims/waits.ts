@@ -56,6 +56,12 @@ function isHeldUp(g: Ground, partition: PartitionMetadata, n: number): boolean {
 
 export const WAIT_CLAIMS: readonly Claim[] = [
   state("wait for (?:an|another) election timeout\\.", awaitsElection),
+  state("^<W> waits for an election timeout", (g, name) =>
+    g.inPartition(name, ({ group, leader, replicas }) => {
+      const reached = replicas.filter((n) => g.isActive(leader) && g.reaches(leader, n));
+      return group !== 0 && 2 * reached.length <= replicas.length;
+    }),
+  ),
   state("waits? for <N>'s session to expire", awaitsSession),
   state("^<S> waits? for <N>'s session", (g, subject, n) =>
     g.inMetadata((all) => {

@@ -1,6 +1,7 @@
 import { NO_NODE } from "../../../base/index.ts";
 import type { MetadataCommand } from "../../../metadata/command.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
+import { isInternal } from "../../cluster/partitionView.ts";
 import type { RichText } from "../../model/text.ts";
 import { nodeList, nodeNoun, partitionList, partitionNoun, say, spelled } from "../richText.ts";
 import type { Noun } from "../richText.ts";
@@ -19,6 +20,15 @@ export interface Fold {
 
 /** The changes that a command makes. `context` must not include the command yet. */
 export function foldsOf(command: MetadataCommand, context: EventContext): readonly Fold[] {
+  const omitsInternal = [...context.partitions.keys()].some(isInternal);
+  const fold = (partition: Noun, predicate: string, one: RichText | null = null): Fold => ({
+    key: predicate,
+    partition,
+    sentence: (line) => {
+      const all = line.map((each) => each.partition!);
+      return all.length === 1 ? one : say`${partitionList(all, omitsInternal)} ${predicate}.`;
+    },
+  });
   switch (command.kind) {
     case "completeReassignment":
       return [fold(partitionNoun(command), "have moved")];
@@ -37,7 +47,7 @@ export function foldsOf(command: MetadataCommand, context: EventContext): readon
       const after: readonly number[] = command.isr;
       return [...before, ...after]
         .filter((node) => before.includes(node) !== after.includes(node))
-        .map((node) => isrFold(partitionNoun(command), node, after.includes(node)));
+        .map((node) => isrFold(partitionNoun(command), node, after.includes(node), omitsInternal));
     }
     case "setPartitionLeader":
     case "reportPartitionLeader": {
@@ -59,23 +69,15 @@ export function foldsOf(command: MetadataCommand, context: EventContext): readon
   }
 }
 
-const fold = (partition: Noun, predicate: string, one: RichText | null = null): Fold => ({
-  key: predicate,
-  partition,
-  sentence: (line) =>
-    line.length === 1
-      ? one
-      : say`${partitionList(line.map((each) => each.partition!))} ${predicate}.`,
-});
-
-function isrFold(partition: Noun, node: number, hasJoined: boolean): Fold {
+function isrFold(partition: Noun, node: number, hasJoined: boolean, omitsInternal: boolean): Fold {
   const verb = hasJoined ? "joined" : "left";
   const sentence = (line: readonly Fold[]): RichText => {
     const nodes = nodesIn(line);
     const { size } = new Set(line.map((one) => one.partition!.text));
     if (size === 1) return say`${nodeList(nodes)} ${verb} the ISR of ${partition}.`;
     const isUneven = line.length < nodes.length * size;
-    return say`${nodeList(nodes)} ${verb} ${spelled(size)} ISRs${isUneven ? " in total" : ""}.`;
+    const isrs = omitsInternal ? "ISRs of your topics" : "ISRs";
+    return say`${nodeList(nodes)} ${verb} ${spelled(size)} ${isrs}${isUneven ? " in total" : ""}.`;
   };
   return { key: verb, subject: `isr:${partition.text}:${node}`, partition, node, sentence };
 }

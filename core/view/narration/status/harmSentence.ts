@@ -5,16 +5,7 @@ import type { NodeView } from "../../model/node.ts";
 import type { PartitionView } from "../../model/partition.ts";
 import type { RichText } from "../../model/text.ts";
 import { isMajority, JOINT_RULE, majorityText } from "../majority.ts";
-import {
-  atStart,
-  count,
-  joined,
-  nameNoun,
-  partitionList,
-  partitionNoun,
-  say,
-  termNoun,
-} from "../richText.ts";
+import { atStart, count, joined, nameNoun, partitionNoun, say, termNoun } from "../richText.ts";
 import {
   configurationOf,
   entryName,
@@ -24,6 +15,7 @@ import {
   isActive,
   isAre,
   isJoint,
+  listOf,
   names,
   nodesOf,
   votersOf,
@@ -138,14 +130,14 @@ export function takesNoWrites(scene: Scene, all: readonly PartitionView[]): Sent
   const offline = all.filter((one) => one.mode === "isr" && (one.offline || one.leader === null));
   if (offline[0])
     return {
-      what: say`${listOf(offline)} ${isAre(offline)} offline.`,
+      what: say`${listOf(scene, offline)} ${isAre(offline)} offline.`,
       why: say`No member of the ISR is available, so clients can neither write nor read.`,
       subject: `partition:${offline[0].name}`,
     };
   const stuck = all.filter((one) => lacksQuorum(scene, one));
   if (stuck[0])
     return {
-      what: say`${listOf(stuck)} ${hasHave(stuck)} no majority of replicas.`,
+      what: say`${listOf(scene, stuck)} ${hasHave(stuck)} no majority of replicas.`,
       why: say`A partition's Raft group commits nothing without a majority.`,
       subject: `partition:${stuck[0].name}`,
     };
@@ -153,13 +145,11 @@ export function takesNoWrites(scene: Scene, all: readonly PartitionView[]): Sent
   const [first] = short;
   if (first === undefined) return null;
   return {
-    what: say`${listOf(short)} ${isAre(short)} below min ISR and reject${short.length === 1 ? "s" : ""} acks=all.`,
+    what: say`${listOf(scene, short)} ${isAre(short)} below min ISR and reject${short.length === 1 ? "s" : ""} acks=all.`,
     why: say`${partitionNoun(first)} has ${count(first.isr.length, "in-sync replica", "in-sync replicas")} and needs ${first.minInsyncReplicas} for acks=all.`,
     subject: `isr:${first.name}`,
   };
 }
-
-const listOf = (all: readonly PartitionView[]): RichText => partitionList(all.map(partitionNoun));
 
 /** The replicas of a partition that is moving are not its voters. */
 function lacksQuorum(scene: Scene, { mode, move, replicas }: PartitionView): boolean {

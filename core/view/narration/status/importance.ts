@@ -106,7 +106,10 @@ export function rankOf(
   switch (event.kind) {
     // A duplicate is acknowledged like a new record, which would hide it.
     case "duplicateFound":
-      return "duplicate";
+      // A running producer's retries are routine, unless the user has provoked them.
+      return context.producers.size === 0 || asked.action?.kind === "injectFault"
+        ? "duplicate"
+        : "repair";
     case "produceAnswered":
       // The last records of a producer that stops are still its traffic.
       return asked.action?.kind === "stopClient" ? "passing" : served;

@@ -1,10 +1,20 @@
+import { isInternal } from "../../cluster/partitionView.ts";
 import { isMajority } from "../majority.ts";
 import type { Camp, Configuration } from "../majority.ts";
-import { atStart, entryNoun, joined, nameNoun, termNoun } from "../richText.ts";
+import {
+  atStart,
+  entryNoun,
+  joined,
+  nameNoun,
+  partitionList,
+  partitionNoun,
+  termNoun,
+} from "../richText.ts";
 import type { Noun } from "../richText.ts";
 import type { Scene } from "./sentence.ts";
 import type { LogRowView, QuorumView } from "../../model/log.ts";
 import type { NodeView } from "../../model/node.ts";
+import type { PartitionView } from "../../model/partition.ts";
 import type { RichText } from "../../model/text.ts";
 
 /** Returns the nodes in display order. */
@@ -99,4 +109,14 @@ export function entryName(log: LogRowView | undefined, index: number): Noun {
   const cell = log?.cells.find((one) => one.index === index);
   const isNamed = cell?.kind === "records" && cell.subject;
   return { ...entryNoun(index), ...(isNamed && { text: `record ${cell.subject}` }) };
+}
+
+/** Names or counts some partitions. A count that leaves out the internal topics says so. */
+export function listOf({ partitions }: Scene, all: readonly PartitionView[]): RichText {
+  const hasInternal = (some: readonly PartitionView[]): boolean =>
+    some.some(({ topic }) => isInternal(topic));
+  return partitionList(
+    all.map(partitionNoun),
+    hasInternal(Object.values(partitions)) && !hasInternal(all),
+  );
 }

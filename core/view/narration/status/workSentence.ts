@@ -1,6 +1,6 @@
-import { count, joined, nameNoun, partitionList, partitionNoun, say } from "../richText.ts";
+import { count, joined, nameNoun, say } from "../richText.ts";
 import { userPartitions } from "./harmSentence.ts";
-import { isAre, leaderTerm, nameList, names, nodesOf } from "./sceneWords.ts";
+import { isAre, leaderTerm, listOf, nameList, names, nodesOf } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import type { RichText } from "../../model/text.ts";
 
@@ -106,7 +106,7 @@ export function underReplicated(scene: Scene): Sentences | null {
     short.some(({ replicas, isr }) => replicas.includes(name) && !isr.includes(name)),
   );
   return {
-    what: say`${partitionList(short.map(partitionNoun))} ${isAre(short)} under-replicated.`,
+    what: say`${listOf(scene, short)} ${isAre(short)} under-replicated.`,
     subject: `isr:${first.name}`,
     why: say`${names(absent)} ${isAre(absent)} not in the ISR; a replica rejoins once its fetches have caught up.`,
   };
