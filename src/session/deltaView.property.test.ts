@@ -29,6 +29,7 @@ const lists = {
   logs: ofNode,
   writtenLogs: ofNode,
   partitions: named,
+  partitionDetails: named,
   clients: parts,
   flights: parts,
 };

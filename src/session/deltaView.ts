@@ -31,7 +31,14 @@ const CHARACTERS_PER_COST = 100;
 /** The fields in which typically only numeric values (times, offsets and terms) change between keyframes. */
 type Templates = Pick<
   WorldView,
-  "nodes" | "readies" | "logs" | "writtenLogs" | "partitions" | "clients" | "flights"
+  | "nodes"
+  | "readies"
+  | "logs"
+  | "writtenLogs"
+  | "partitions"
+  | "partitionDetails"
+  | "clients"
+  | "flights"
 >;
 
 /**
@@ -50,7 +57,8 @@ export class DeltaView {
   readonly cost: number;
 
   constructor(view: WorldView, before: DeltaView | null) {
-    const { nodes, readies, logs, writtenLogs, partitions, clients, flights: all, ...rest } = view;
+    const { nodes, readies, logs, writtenLogs, partitions, ...others } = view;
+    const { partitionDetails, clients, flights: all, ...rest } = others;
     const sinceUs = view.nowUs - ENDED_US;
     const flights = all
       .filter((one) => one.heldAtUs !== null || (one.lostAtUs ?? one.arrivesAtUs) >= sinceUs)
@@ -65,6 +73,7 @@ export class DeltaView {
       logs: templatesOf(logs, before?.templates.logs, writer),
       writtenLogs: templatesOf(writtenLogs, before?.templates.writtenLogs, writer),
       partitions: templatesOf(partitions, before?.templates.partitions, writer),
+      partitionDetails: templatesOf(partitionDetails, before?.templates.partitionDetails, writer),
       clients: templatesOfList(clients, before?.templates.clients, writer),
       flights: flights.map((flight) => templateOfFlight(flight, this.#known, writer)),
     };

@@ -161,7 +161,8 @@ function commandRank(command: MetadataCommand, context: EventContext): Rank {
       return command.lagging === undefined ? "service" : "passing";
     case "registerBroker":
     case "unfenceBroker":
-      return "broker";
+      // A node that runs alone is its own controller.
+      return context.members.voters.length > 1 ? "broker" : "passing";
     case "updateIsr":
       return "replicas";
     default:
