@@ -16,7 +16,8 @@ import type { WorldSource } from "../source.ts";
 import type { Scene, Timekeeper } from "./timers.ts";
 
 /** A node that cannot write takes no part in an election or a commit. */
-const canWrite = (node: NodeView): boolean => isActive(node) && !node.isDamaged && !node.isDiskFull;
+const canWrite = (node: NodeView): boolean =>
+  isActive(node) && !node.isDamaged && !node.isDiskFull && !node.awaitsMetadata;
 
 function hasMajority(scene: Scene, node: NodeView): boolean {
   const reached = reachableVoters(scene, node.name, nodesOf(scene).filter(canWrite));
@@ -100,7 +101,8 @@ function groupScene(world: WorldSource, scene: Scene, partition: PartitionMetada
     const membership = isVoter ? "voter" : "outside";
     const state = electionState(world, member, status, isVoter);
     const isUnsynced = isVoteUnsynced(status, member.broker?.storage);
-    return [name, { ...scene.nodes[name]!, ...state, membership, isVoteUnsynced: isUnsynced }];
+    const own = { ...state, ...(member.awaitsMetadata && { awaitsMetadata: true as const }) };
+    return [name, { ...scene.nodes[name]!, ...own, membership, isVoteUnsynced: isUnsynced }];
   });
   return { ...scene, nodes: Object.fromEntries(members) };
 }

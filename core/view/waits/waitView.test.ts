@@ -3,7 +3,10 @@ import { plainText } from "../../base/richText.ts";
 import { scriptedRun } from "../../sim/story/scriptedRun.ts";
 import { createWorld } from "../../sim/world/world.ts";
 import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { NodeView } from "../model/node.ts";
 import { Projector } from "../project.ts";
+import { node, scene } from "../testing/scene.ts";
+import { electionWaits } from "./nodeWaits.ts";
 
 /** The Raft leader is n2, which leads orders-1. */
 function play(script: string, options = "") {
@@ -115,4 +118,11 @@ test.each([
     expect(wait(), `at ${world.nowUs}`).toBeNull();
     world.runUntil(world.nowUs + 20_000);
   }
+});
+
+test("a member that has not opened its group yet cannot vote, so no election is awaited", () => {
+  const waits = (others: Partial<NodeView>) =>
+    electionWaits({ ...scene([node(1), node(2, others), node(3, others)]), pending: [] }, 0);
+  expect(waits({ timer: null })).toHaveLength(1);
+  expect(waits({ timer: null, awaitsMetadata: true })).toEqual([]);
 });

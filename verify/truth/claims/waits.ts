@@ -54,14 +54,17 @@ function isHeldUp(g: Ground, partition: PartitionMetadata, n: number): boolean {
   return partition.leader === n || isAwaited;
 }
 
+/** Whether the leader of a Raft partition is cut off from its majority. */
+const hasLostLeader = (g: Ground, name: string): boolean | null =>
+  g.inPartition(name, ({ group, leader, replicas }) => {
+    const reached = replicas.filter((n) => g.isActive(leader) && g.reaches(leader, n));
+    return group !== 0 && 2 * reached.length <= replicas.length;
+  });
+
 export const WAIT_CLAIMS: readonly Claim[] = [
   state("wait for (?:an|another) election timeout\\.", awaitsElection),
-  state("^<W> waits for an election timeout", (g, name) =>
-    g.inPartition(name, ({ group, leader, replicas }) => {
-      const reached = replicas.filter((n) => g.isActive(leader) && g.reaches(leader, n));
-      return group !== 0 && 2 * reached.length <= replicas.length;
-    }),
-  ),
+  state("^<W> waits for an election timeout", hasLostLeader),
+  state("^Why does <W> need another leader", hasLostLeader),
   state("waits? for <N>'s session to expire", awaitsSession),
   state("^<S> waits? for <N>'s session", (g, subject, n) =>
     g.inMetadata((all) => {
