@@ -2,15 +2,16 @@
 import { nodeId } from "../../base/ids.ts";
 import { isLinkCut } from "../../base/links.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
+import { majorityOf } from "../../metadata/majority.ts";
 import { groupMembers, statusOf } from "../cluster/followedGroup.ts";
 import { electionState, isVoteUnsynced } from "../cluster/nodeView.ts";
-import { isInternal } from "../cluster/partitionView.ts";
 import { faultOf, reachableVoters } from "../cluster/reach.ts";
 import type { NodeView } from "../model/node.ts";
 import type { PartitionView } from "../model/partition.ts";
 import type { RichText } from "../model/text.ts";
 import type { WaitView } from "../model/wait.ts";
 import { nameNoun, nodeName, partitionNoun, say } from "../narration/richText.ts";
+import { userPartitions } from "../narration/status/harmSentence.ts";
 import { formMajority, isActive, listOf, nodesOf } from "../narration/status/sceneWords.ts";
 import type { WorldSource } from "../source.ts";
 import type { Scene, Timekeeper } from "./timers.ts";
@@ -78,13 +79,12 @@ export function partitionElectionWaits(
   scene: Scene,
   metadata: ClusterMetadata,
 ): WaitView[] {
-  for (const { name, topic, mode, leader, replicas } of Object.values(scene.partitions)) {
+  for (const { name, mode, leader, replicas } of userPartitions(scene)) {
     const partition = metadata.partitions.get(name);
-    if (mode !== "raft" || isInternal(topic) || leader === null || partition === undefined)
-      continue;
+    if (mode !== "raft" || leader === null || partition === undefined) continue;
     const nodes = replicas.flatMap((one) => scene.nodes[one] ?? []);
     const reached = reachableVoters(scene, leader, nodes).map((one) => one.name);
-    if (reached.includes(leader) && 2 * reached.length > nodes.length) continue;
+    if (reached.includes(leader) && reached.length >= majorityOf(nodes.length)) continue;
     const waits = electionWaits(groupScene(world, scene, partition), partition.group);
     const what = say`${partitionNoun(partition)} waits for an election timeout.`;
     if (waits.length > 0)
@@ -129,15 +129,12 @@ export function sessionWaits(scene: Scene, controller: Timekeeper): WaitView[] {
 
 /** Names the user's partitions that the node leads, or in which it holds up a record. */
 function whoWaitsFor(scene: Scene, node: string): RichText {
-  const { partitions, pending } = scene;
   const isHeldUp = ({ name, leader }: PartitionView): boolean =>
     leader === node ||
-    pending.some(
+    scene.pending.some(
       ({ partition, awaitedNodes }) => partition === name && awaitedNodes.includes(node),
     );
-  const blocked = Object.values(partitions).filter(
-    (one) => one.mode === "isr" && !isInternal(one.topic) && isHeldUp(one),
-  );
+  const blocked = userPartitions(scene).filter((one) => one.mode === "isr" && isHeldUp(one));
   if (blocked.length === 0) return say`The controller waits`;
   return say`${listOf(scene, blocked)} ${blocked.length === 1 ? "waits" : "wait"}`;
 }

@@ -175,7 +175,8 @@ export function explainPartition(past: Past, partition: Partition): Answer {
         : tell`The partition's Raft group must elect another one, and report it to the controller`,
     ]);
   const unreached = replicas.filter((node) => past.obstacle(leader, node) !== null);
-  if (group !== 0 && leader !== 0 && !partition.isMoving && 2 * unreached.length >= replicas.length)
+  const isCutOff = replicas.length - unreached.length < majorityOf(replicas.length);
+  if (group !== 0 && leader !== 0 && !partition.isMoving && isCutOff)
     return answer("offline", `Why does ${name} need another leader?`, [
       blamedAll(
         unreached,

@@ -1,3 +1,4 @@
+import { majorityOf } from "../../../metadata/majority.ts";
 import { isInternal } from "../../cluster/partitionView.ts";
 import { reachableVoters } from "../../cluster/reach.ts";
 import type { LogCellView } from "../../model/log.ts";
@@ -156,7 +157,8 @@ function lacksQuorum(scene: Scene, { mode, move, replicas }: PartitionView): boo
   if (mode !== "raft" || move !== undefined) return false;
   const voters = replicas.flatMap((name) => scene.nodes[name] ?? []);
   return !voters.some(
-    (one) => isActive(one) && 2 * reachableVoters(scene, one.name, voters).length > voters.length,
+    (one) =>
+      isActive(one) && reachableVoters(scene, one.name, voters).length >= majorityOf(voters.length),
   );
 }
 
