@@ -4,7 +4,7 @@ export type RoleView = "follower" | "preCandidate" | "candidate" | "leader";
 /** How a node's disk was replaced while it was down: by an empty one, or by an older copy. */
 export type DiskChange = "wiped" | "restored";
 
-/** What happened to a node. It stays "wiped" when it restarts from the empty disk and rejoins. */
+/** A change to a node. It stays "wiped" when it restarts from the empty disk and rejoins. */
 export type NodeChange = "added" | "removed" | "restarted" | "wiped";
 
 /** A broker's process, disk and role in the followed Raft group. */
@@ -47,7 +47,7 @@ export interface NodeView {
   readonly membership: "voter" | "learner" | "outside" | "standalone";
   /** The node was a member of the followed group, and has been removed from it. */
   readonly isRemoved?: true;
-  /** What has happened to the node since the user's last action. */
+  /** The node's change since the user's last action. */
   readonly change?: NodeChange;
   /** The node has lost the Raft leadership since the user's last action. */
   readonly wasLeader?: true;

@@ -17,7 +17,7 @@ export interface WaitView {
   readonly timer: TimerView;
   /** Precedes the time that is left, as in "n2's session expires in". */
   readonly label: RichText;
-  /** What is blocked, as a headline (see `SentenceView`). */
+  /** The headline that names the blocked partition, group or client (see `SentenceView`). */
   readonly what: RichText;
   readonly why: RichText;
   readonly subject: string;

@@ -138,7 +138,7 @@ function Records({ partition, log, offsets, catchUp, layout }: RecordsProps): Re
   const leader = replicaLogs.find(({ role }) => role === "leader");
   const [first = 0] = offsets;
   const more = log.logEndOffset - first - offsets.length;
-  // The pile stands for the records before the first.
+  // The pile represents the records before the first.
   const slotOf = (offset: number): number => Math.max(0, offset - first);
   const caughtTo = Math.min(catchUp?.to ?? -1, log.logEndOffset - 1);
   return (

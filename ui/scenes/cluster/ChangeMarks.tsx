@@ -15,7 +15,7 @@ interface MarkProps {
   readonly radius: number;
 }
 
-/** What has happened to a node since the last action, opposite the badge of its condition. */
+/** A node's change since the last action, opposite the badge of its condition. */
 export function ChangeBadge({ change, radius }: MarkProps & { change: NodeChange }): ReactNode {
   const offset = -0.85 * radius - 2;
   return (

@@ -23,7 +23,7 @@ export function Moving({ flight, route, isStill, isApart, ...group }: MovingProp
     const progress = flightProgress(flight, nowUs, Infinity);
     const { x, y } = route(isStill ? 0.5 : (progress?.fraction ?? Number(nowUs > flight.sentAtUs)));
     const moved = `translate(${x.toFixed(1)}px, ${y.toFixed(1)}px)`;
-    // Most messages stand still while time is paused.
+    // Most messages do not move while time is paused.
     if (moved !== place.current) element.current?.style.setProperty("transform", moved);
     place.current = moved;
   });

@@ -118,7 +118,7 @@ interface CellsProps {
   readonly outlinedTo?: number;
 }
 
-/** A row starts again after so many offsets, because browsers draw large coordinates imprecisely. */
+/** The maximum number of offsets before a row restarts at its origin, because browsers draw large coordinates imprecisely. */
 const STRIP_OFFSETS = 1_000;
 
 export const Cells = memo(function Cells({

@@ -43,7 +43,7 @@ export type Rank = (typeof RANKS)[number];
 export const isResult = (rank: Rank): boolean =>
   rank !== "internal" && rank !== "passing" && rank !== "campaign";
 
-/** What the user has asked for. */
+/** The user's last action and transactions. */
 export interface Asked {
   /** The last action. */
   readonly action: Action | null;
