@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { nodeId } from "../base/ids.ts";
-import { V8_CODEC as codec } from "../host/member/codec.ts";
+import { CODEC as codec } from "../host/member/codec.ts";
 import { confStateOf, MemoryStorage } from "../raft/index.ts";
 import type { ConfState, Ready } from "../raft/index.ts";
 import { Call } from "./call.ts";

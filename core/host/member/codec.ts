@@ -9,7 +9,7 @@ declare module "node:v8" {
 }
 
 /** V8's serialization format, which later versions of Node.js can read. */
-export const V8_CODEC: Codec = {
+export const CODEC: Codec = {
   encode(value, depthMax, prefix) {
     const isOrdinary = inspect(value, depthMax);
     const serializer = new DefaultSerializer();
@@ -18,7 +18,7 @@ export const V8_CODEC: Codec = {
     serializer.writeValue(value);
     const bytes = serializer.releaseBuffer();
     // V8 writes a few objects that it cannot read, but a trial for every value would double a state's memory.
-    if (!isOrdinary) inspect(V8_CODEC.decode(bytes.subarray(prefix?.length)), depthMax);
+    if (!isOrdinary) inspect(CODEC.decode(bytes.subarray(prefix?.length)), depthMax);
     return bytes;
   },
   decode(bytes) {

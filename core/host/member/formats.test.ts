@@ -13,7 +13,7 @@ import { Roster } from "../../member/roster.ts";
 import { confStateOf } from "../../raft/index.ts";
 import { message } from "../../raft/message.ts";
 import { Acquaintances } from "./acquaintances.ts";
-import { V8_CODEC } from "./codec.ts";
+import { CODEC } from "./codec.ts";
 import { readIdentity, writeIdentity } from "./identity.ts";
 import { decodePacket, encodePacket, failureIn, RELEASE, releaseProblem } from "./protocol.ts";
 import { SnapshotSender } from "./snapshotStream.ts";
@@ -29,7 +29,7 @@ test("the entries and snapshots of release 0.7.0 stay readable", () => {
     snapshot: () => seen,
     restore: seen.push.bind(seen),
   };
-  const state = new ReplicatedState({ founders: [], machine, codec: V8_CODEC, version: 2 });
+  const state = new ReplicatedState({ founders: [], machine, codec: CODEC, version: 2 });
   const metadata = { index: index(5), term: term(1), confState: confStateOf([]) };
   state.restore({ metadata, data: Buffer.from(SNAPSHOT, "base64") });
   const entry = { type: "EntryNormal", term: term(1), data: Buffer.from(ENTRY, "base64") } as const;
@@ -62,14 +62,14 @@ function emptyState(): ReplicatedState {
     founders: ["a:1"],
     machine,
     migration,
-    codec: V8_CODEC,
+    codec: CODEC,
     version: 2,
   });
 }
 
 function requestOf(kind: Parameters<typeof encodeRequest>[0]["kind"], value: unknown): Uint8Array {
   const numbers = { id: nodeId(1), start: 2, serial: 3, previous: 0, floor: 1 };
-  return encodeRequest({ kind, ...numbers, payload: V8_CODEC.encode(value, 1) });
+  return encodeRequest({ kind, ...numbers, payload: CODEC.encode(value, 1) });
 }
 
 const apply = (state: ReplicatedState, data: Uint8Array): void =>

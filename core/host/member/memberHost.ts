@@ -15,7 +15,7 @@ import { newDiskId } from "../storage/disk/identity.ts";
 import { abortWith } from "./abortable.ts";
 import { Acquaintances } from "./acquaintances.ts";
 import { Callbacks } from "./callbacks.ts";
-import { V8_CODEC } from "./codec.ts";
+import { CODEC } from "./codec.ts";
 import type { Connections } from "./connections.ts";
 import { discard, isUnused } from "./directory.ts";
 import type { OpenDirectory } from "./directory.ts";
@@ -62,7 +62,7 @@ export class MemberHost {
     this.#tickMs = tickMs;
     this.#callbacks = new Callbacks(settings);
     const cluster = { clusterId: identity.cluster?.id ?? newDiskId(), version: CLUSTER_VERSION };
-    const config = { ...identity, machine, migration, storage, snapshotEntries, codec: V8_CODEC };
+    const config = { ...identity, machine, migration, storage, snapshotEntries, codec: CODEC };
     const member = new Member(
       { ...config, ...cluster, electionTicks: ELECTION_TICKS, random: (n) => randomInt(n) },
       {

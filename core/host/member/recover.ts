@@ -14,7 +14,7 @@ import type { Ready } from "../../raft/index.ts";
 import { syncDirectory } from "../storage/disk/directorySync.ts";
 import { newDiskId } from "../storage/disk/identity.ts";
 import type { FileStorage } from "../storage/fileStorage.ts";
-import { V8_CODEC } from "./codec.ts";
+import { CODEC } from "./codec.ts";
 import {
   directoryError,
   isRecovering,
@@ -72,7 +72,7 @@ async function prepare(
     const message = `The directory ${directory} has no entries. ${CHOOSE_ANOTHER}`;
     throw new ReplicationError("WRONG_DIRECTORY", message);
   }
-  const log = refound(logOf(storage), former.founders, address, V8_CODEC);
+  const log = refound(logOf(storage), former.founders, address, CODEC);
   const cluster = { id: newDiskId(), version: FIRST_CLUSTER_VERSION };
   const identity: Identity = {
     id: nodeId(1),

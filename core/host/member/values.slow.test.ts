@@ -4,7 +4,7 @@ import { expect, test, vi } from "vitest";
 import { scaled } from "../../base/testScale.contract.ts";
 import { COMMAND_DEPTH_MAX, STATE_DEPTH_MAX } from "../../member/codec.ts";
 import { testPort } from "../testing/testPorts.ts";
-import { V8_CODEC } from "./codec.ts";
+import { CODEC } from "./codec.ts";
 import { testNodes, upTo, WAIT } from "./testing/testNodes.ts";
 
 const { FOUNDERS, warnings, start, cluster, alone } = testNodes(testPort("memberValues"));
@@ -28,11 +28,11 @@ const { WebAssembly } = globalThis as unknown as {
 const MODULE = new WebAssembly.Module(Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0));
 
 test.each(Object.entries(WRAPPERS))("the deepest %s can be read from a deep stack", (_, wrap) => {
-  const bytes = V8_CODEC.encode(nested(STATE_DEPTH_MAX, wrap), STATE_DEPTH_MAX);
+  const bytes = CODEC.encode(nested(STATE_DEPTH_MAX, wrap), STATE_DEPTH_MAX);
   const readAt = (frames: number): unknown =>
-    frames === 0 ? V8_CODEC.decode(bytes) : [readAt(frames - 1)];
+    frames === 0 ? CODEC.decode(bytes) : [readAt(frames - 1)];
   expect(() => readAt(2_000)).not.toThrow();
-  expect(() => V8_CODEC.encode(nested(STATE_DEPTH_MAX + 1, wrap), STATE_DEPTH_MAX)).toThrow(
+  expect(() => CODEC.encode(nested(STATE_DEPTH_MAX + 1, wrap), STATE_DEPTH_MAX)).toThrow(
     /1000 levels/,
   );
 });
@@ -61,9 +61,9 @@ test("a getter or an iterator cannot hide a deep value", () => {
   const map = Object.assign(new Map([[0, nested(1_500)]]), {
     [Symbol.iterator]: () => [].values(),
   });
-  const encode = (value: unknown) => ((reads = 0), V8_CODEC.encode(value, COMMAND_DEPTH_MAX));
+  const encode = (value: unknown) => ((reads = 0), CODEC.encode(value, COMMAND_DEPTH_MAX));
   for (const value of [changing, map]) expect(() => encode(value)).toThrow(/500 levels/);
-  expect(V8_CODEC.decode(encode(late))).toEqual({ a: 0 });
+  expect(CODEC.decode(encode(late))).toEqual({ a: 0 });
 });
 
 test("every typed array has a buffer of its own, and a Buffer stays one", async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { V8_CODEC } from "../../../core/host/member/codec.ts";
+import { CODEC } from "../../../core/host/member/codec.ts";
 import { Explorer } from "../../../core/sim/explore/explorer.ts";
 import { memberProfile } from "../../../core/sim/explore/profiles/member.ts";
 import { profileOf } from "../../../core/sim/explore/profiles/profiles.ts";
@@ -8,7 +8,7 @@ import { profileOf } from "../../../core/sim/explore/profiles/profiles.ts";
 function courseOf(paddingBytes: number): number[] {
   const times: number[] = [];
   const member = memberProfile((world) => ({
-    codec: V8_CODEC,
+    codec: CODEC,
     burstMax: 5,
     create: () => ({
       apply: () => void times.push(world.nowUs),

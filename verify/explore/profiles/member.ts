@@ -1,4 +1,4 @@
-import { V8_CODEC } from "../../../core/host/member/codec.ts";
+import { CODEC } from "../../../core/host/member/codec.ts";
 import { KeyHistory, LINEARIZABLE } from "../../../core/sim/checkers/linearizability.ts";
 import type { KeyRequest, KeyResult } from "../../../core/sim/checkers/linearizability.ts";
 import type { Profile } from "../../../core/sim/explore/director.ts";
@@ -42,7 +42,7 @@ export const MEMBER: Profile<MemberWorld> = memberProfile((world) => {
   }
 
   return {
-    codec: V8_CODEC,
+    codec: CODEC,
     burstMax: 5,
     create: () => new Registers(),
     draw: (chance) => chance.below(TYPES.length),

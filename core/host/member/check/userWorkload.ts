@@ -4,7 +4,7 @@ import { objectsIn } from "../../../sim/member/difference.ts";
 import type { Workload } from "../../../sim/member/workload.ts";
 import { splitChance } from "../../../sim/world/chance.ts";
 import type { Chance } from "../../../sim/world/chance.ts";
-import { V8_CODEC } from "../codec.ts";
+import { CODEC } from "../codec.ts";
 import { within } from "./surroundings.ts";
 
 export type Commands<Command> = readonly Command[] | ((random: (n: number) => number) => Command);
@@ -16,7 +16,7 @@ const DRAWS = 2 ** 31;
 
 /** The user's machine and commands for one run. Each machine has a clock and random numbers of its own. */
 export class UserWorkload implements Workload {
-  readonly codec: Codec = { ...V8_CODEC, decode: (bytes) => localized(V8_CODEC.decode(bytes)) };
+  readonly codec: Codec = { ...CODEC, decode: (bytes) => localized(CODEC.decode(bytes)) };
   /** Many mistakes need a long history. */
   readonly burstMax = 24;
   readonly invariant: Workload["invariant"];
