@@ -1,14 +1,16 @@
 /**
- * Runs the full baselines of earlier releases. Each has a directory with `api.mjs`, `check.mjs`, and the links and run
+ * Runs the full baselines of earlier releases. Each has a directory, named after its commit, with `api.mjs`, `check.mjs`, and the links and run
  * files that the release stored.
  */
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { describeExternalData } from "../../core/base/externalData.contract.ts";
+import { readReleases } from "../../scripts/build/releases.mjs";
 import { root } from "../../scripts/install.mjs";
 import { packOnce } from "../package/tarballs.ts";
 import { UserFolder } from "../package/userFolder.ts";
+import { PREVIOUS_RELEASE } from "./releaseBuild.ts";
 import { openStoredRun, replayStored } from "./storedRuns.ts";
 
 vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 });
@@ -21,18 +23,23 @@ describeExternalData("the baselines of earlier releases", "CHRONIK_BASELINES", (
   beforeAll(() => unpackBoth(user));
   afterAll(() => user.remove());
 
+  test(`programs that follow the manual of ${PREVIOUS_RELEASE} keep working`, () => {
+    const baseline = resolve(directory, readReleases()[PREVIOUS_RELEASE]!.slice(0, 7));
+    node(join(baseline, "api.mjs"), installed);
+  });
+
   describe.each(readdirSync(directory))("%s", (release) => {
     const baseline = resolve(directory, release);
-
-    test("programs written for it keep working", () =>
-      node("verify/compat/apiBaseline.mjs", join(baseline, "api.mjs"), installed));
 
     // Traces may differ after a fix to a broker or a client.
     test("its stored data opens", () => node(join(baseline, "check.mjs"), installed, "--readable"));
 
     // The packages lack the page's reader, so check.mjs cannot try it on an installed directory.
     const runs = ["stored/links", "stored/runs"].flatMap((folder) =>
-      readdirSync(join(baseline, folder)).map((name) => `${folder}/${name}`),
+      readdirSync(join(baseline, folder))
+        // A link to a class's lessons has no run.
+        .filter((name) => name !== "class.txt")
+        .map((name) => `${folder}/${name}`),
     );
     test.each(runs)("%s opens, and skips no action", async (file) => {
       const { run, viewAtUs } = await openStoredRun(join(baseline, file));

@@ -1,5 +1,5 @@
 /**
- * Checks the compatibility promises against what each release exported and stored. A release wrote the files in
+ * Checks the compatibility promises against what the last release documented and what each stored. A release wrote the files in
  * its directory, so they must never be regenerated.
  */
 import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -16,11 +16,12 @@ import { root } from "../../scripts/install.mjs";
 import { fromChapterLink } from "../../src/lessons/chapterLink.ts";
 import { parseStep } from "../../src/lessons/lessonLink.ts";
 import { loadLesson } from "../../src/lessons/lessons.ts";
+import { PREVIOUS_RELEASE } from "./releaseBuild.ts";
 import { startBrokersOn, summaryOf } from "./storedCluster.ts";
 import { manualDeliveries, openStoredRun, replayStored } from "./storedRuns.ts";
 
 interface Expected {
-  /** Space-separated names by entry point; a member of a class is "Class.member". */
+  /** The names in the manual, separated by spaces, by entry point. Only the last release has them. */
   readonly exports: Readonly<Record<string, string>>;
   readonly runs: Readonly<Record<string, { readonly seed: number; readonly actions: number }>>;
   /** By run; see `manualDeliveries`. */
@@ -32,15 +33,18 @@ interface Expected {
 const expectedOf = (release: string): Expected =>
   JSON.parse(readFileSync(join(import.meta.dirname, release, "expected.json"), "utf8")) as Expected;
 
+test.each(Object.entries(expectedOf(PREVIOUS_RELEASE).exports))(
+  `%s still exports the names in the manual of ${PREVIOUS_RELEASE}`,
+  async (entry, names) => {
+    const { source } = entryPoints.find(({ name }) => name === entry)!;
+    const module = (await import(join(root, "core", source))) as Record<string, unknown>;
+    expect(names.split(" ").filter((name) => module[name] === undefined)).toEqual([]);
+  },
+);
+
 describe.each(Object.keys(readReleases()))("release %s", (release) => {
   const directory = join(import.meta.dirname, release);
   const expected = expectedOf(release);
-
-  test.each(Object.entries(expected.exports))("%s still has its exports", async (entry, names) => {
-    const { source } = entryPoints.find(({ name }) => name === entry)!;
-    const module = (await import(join(root, "core", source))) as Record<string, unknown>;
-    expect(names.split(" ").filter((name) => !isExported(module, name))).toEqual([]);
-  });
 
   test.each(Object.entries(expected.runs))("%s opens and replays", async (file, facts) => {
     const { run, viewAtUs, origin } = await openStoredRun(join(directory, "runs", file));
@@ -135,10 +139,3 @@ describe.each(["0.4.0", "0.5.0", "0.6.0"])("the node run files of release %s", (
     expect(readNodeRun(readFileSync(join(directory, file), "utf8"))).toMatchObject({ ok: true });
   });
 });
-
-function isExported(module: Record<string, unknown>, path: string): boolean {
-  const [name = "", member] = path.split(".");
-  const value = module[name] as { readonly prototype?: object } | undefined;
-  if (value === undefined || member === undefined) return value !== undefined;
-  return member in (value.prototype ?? value);
-}

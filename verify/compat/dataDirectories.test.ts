@@ -348,3 +348,13 @@ describe("the directories of 0.7.0", () => {
     );
   });
 });
+
+test("brokers serve every record in the directories of 0.8.0", () => {
+  const release = join(import.meta.dirname, "0.8.0");
+  const stored = movesOf(release);
+  const cluster = startBrokersOn(
+    VOTERS.map((id) => join(release, "data", `n${id}`)),
+    { ...SHIPPED_BROKER_CONFIG, wallClockOffsetUs: () => stored.stoppedAtMs * 1_000 },
+  );
+  expectMovesToEnd(cluster, stored);
+});

@@ -6,7 +6,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { recover, replicate } from "../../core/host/replicate.ts";
 import type { ReplicatedNode, ReplicateOptions } from "../../core/host/replicate.ts";
 import { testPort } from "../../core/host/testing/testPorts.ts";
@@ -138,4 +138,46 @@ test("a recovered directory has every command once, and rejects the former membe
 test("a sole founder without a snapshot replays its log", async () => {
   const member = await start("solo");
   expect((await member.journal()).commands).toStrictEqual(COMMANDS.slice(0, 3));
+});
+
+describe("the directories of 0.8.0", () => {
+  const release = join(import.meta.dirname, "0.8.0");
+  const stored = JSON.parse(readFileSync(join(release, "expected.json"), "utf8")) as {
+    readonly commandIndexes: readonly number[];
+  };
+  /** The members were at these ports, which `endpoints` replaces. */
+  const addresses = { b: "127.0.0.1:17002", c: "127.0.0.1:17003", d: "127.0.0.1:17004" };
+  const solo = "127.0.0.1:17005";
+  const endpoints = Object.fromEntries(
+    [...Object.values(addresses), solo].map((each, at) => [each, testPort("storedMembers") + at]),
+  );
+
+  /** The indexes of the commands that the node has applied. */
+  async function indexesIn(name: string, address: string): Promise<number[]> {
+    const directory = join(folder, `0.8.0-${name}`);
+    cpSync(join(release, "members", name), directory, { recursive: true });
+    let journal: Journal = { commands: [], indexes: [] };
+    const machine = {
+      apply: (_command: unknown, index: number) => journal.indexes.push(index),
+      snapshot: () => journal,
+      restore: (state: Journal) => void (journal = state),
+    };
+    const options = { directory, address, existing: true, endpoints, electionTimeoutMs: 500 };
+    const node = await replicate(machine, options);
+    started.push(node);
+    return node.read(() => [...journal.indexes], PATIENT);
+  }
+
+  test.each(["b", "d"] as const)("%s has every command once, and c gets them", async (name) => {
+    const both = [indexesIn(name, addresses[name]), indexesIn("c", addresses.c)];
+    expect(await Promise.all(both)).toEqual([stored.commandIndexes, stored.commandIndexes]);
+  });
+
+  test("a recovered directory has every command once", async () => {
+    expect(await indexesIn("recovered", addresses.b)).toEqual(stored.commandIndexes);
+  });
+
+  test("a sole founder without a snapshot replays its log", async () => {
+    expect(await indexesIn("solo", solo)).toEqual([3, 4, 5, 6, 7]);
+  });
 });
