@@ -7,13 +7,13 @@ import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("..", import.meta.url));
 
-const NODE_MIN = [20, 19];
-
-/** Exits with a clear message instead of a stack trace if Node.js is too old. */
+/** Exits with a clear message instead of a stack trace if Node.js is outside the range that Vite supports. */
 export function checkNode() {
   const [major, minor] = process.versions.node.split(".").map(Number);
-  if (major > NODE_MIN[0] || (major === NODE_MIN[0] && minor >= NODE_MIN[1])) return;
-  fail(`Node.js ${process.version} is too old. Install Node.js ${NODE_MIN.join(".")} or newer.`);
+  if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
+  fail(
+    `Node.js ${process.version} cannot build this project. Install Node.js 22.12 or newer, or 20.19 or a later 20.x.`,
+  );
 }
 
 /** Installs the packages in a folder's package-lock.json unless its node_modules is up to date. */

@@ -1,6 +1,6 @@
 /** Runs copies of the build scripts in a project whose tools are missing or broken. */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
@@ -72,4 +72,24 @@ test.each([
   write("node_modules/vite/package.json", '{ "bin": "cli.js" }');
   write("node_modules/vite/cli.js", source);
   expect(errorOf("install.mjs", RUN_VITE)).toContain(message);
+});
+
+test.each([
+  ["20.18.3", 1],
+  ["20.19.0", 0],
+  ["21.7.3", 1],
+  ["22.11.0", 1],
+  ["22.12.0", 0],
+  ["24.0.0", 0],
+])("the check of Node.js %s exits with %i", (version, code) => {
+  const program = `Object.defineProperty(process.versions, "node", { value: "${version}" });
+    (await import("./scripts/install.mjs")).checkNode();`;
+  const args = ["--input-type=module", "-e", program];
+  expect(spawnSync(process.execPath, args, { cwd: project }).status).toBe(code);
+});
+
+test("the project declares Vite's range of Node.js", () => {
+  const rangeOf = (folder: string): unknown =>
+    JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")).engines.node;
+  expect(rangeOf("")).toBe(rangeOf("node_modules/vite"));
 });
