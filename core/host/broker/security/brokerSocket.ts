@@ -1,4 +1,4 @@
-import { connect } from "node:net";
+import { connect, isIP } from "node:net";
 import type { Socket } from "node:net";
 import { connect as connectTls, TLSSocket } from "node:tls";
 import type { Credentials } from "./security.ts";
@@ -24,7 +24,10 @@ export function connectSocket(
   tls: Credentials["tls"],
 ): Socket {
   const options = { ...at, noDelay: true };
-  return tls === null ? connect(options) : connectTls({ ...tls, ...options });
+  if (tls === null) return connect(options);
+  // Proxies route by the server name (SNI), which may be neither an IP address nor end with a dot.
+  const name = isIP(at.host) === 0 && { servername: at.host.replace(/\.$/, "") };
+  return connectTls({ ...tls, ...options, ...name });
 }
 
 /** Whether the connection failed certificate verification. */
