@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -33,4 +33,10 @@ test('the "at" option prefixes the caption with the time of the given action', a
 test('the "at" option rejects an action that is not in the run', async () => {
   const saving = captionWith({ at: "cut" });
   await expect(saving).rejects.toThrow('This run has no "cut" action.');
+});
+
+test.skipIf(process.platform === "win32")("only its owner can read a new run file", async () => {
+  const file = join(folder, "private.jsonl");
+  await saveRun(world, file);
+  expect(statSync(file).mode & 0o777).toBe(0o600);
 });

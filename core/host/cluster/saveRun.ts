@@ -49,6 +49,8 @@ export async function saveRun(
       viewAtUs: nowUs,
       traceHash: saved.traceHash,
     }),
+    // The run holds every record that the clients sent.
+    { mode: 0o600 },
   );
   return saved;
 }

@@ -1,7 +1,7 @@
-import { randomBytes, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage, OutgoingHttpHeaders, Server, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { finished } from "node:stream/promises";
+import { createToken, isSecret } from "./access.ts";
 import { serveFolder } from "./staticServer.ts";
 
 /** The two endpoints of a page that is attached to a cluster. */
@@ -15,7 +15,7 @@ interface Endpoints {
 export class PageServer {
   /** The open responses of the `run` endpoint. */
   readonly streams = new Set<ServerResponse>();
-  readonly #token = randomBytes(16).toString("base64url");
+  readonly #token = createToken();
   #server: Server | null = null;
   #port = 0;
 
@@ -52,13 +52,10 @@ export class PageServer {
   /** Browsers identify the page in `origin`. */
   #isAuthorized({ method, headers }: IncomingMessage): boolean {
     const origins = [`http://localhost:${this.#port}`, `http://127.0.0.1:${this.#port}`];
-    const given = Buffer.from(headers.authorization ?? "");
-    const expected = Buffer.from(`Bearer ${this.#token}`);
     return (
       method === "POST" &&
       origins.includes(headers.origin ?? "") &&
-      given.length === expected.length &&
-      timingSafeEqual(given, expected)
+      isSecret(headers.authorization ?? "", `Bearer ${this.#token}`)
     );
   }
 }

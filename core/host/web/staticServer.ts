@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { extname, join } from "node:path";
 import sirv from "sirv";
+import { FOREIGN_HOST, namesForeignHost } from "./access.ts";
 
 const HTML = "text/html; charset=utf-8";
 /** sirv omits the charset for most text types. */
@@ -34,6 +35,7 @@ export async function serveFolder(
     onNoMatch: (_, response) => void sendNotFound(folder, response),
   });
   const server = createServer((request, response) => {
+    if (namesForeignHost(request)) return void response.writeHead(403).end(FOREIGN_HOST);
     if (intercept(request, response)) return;
     if (request.method !== "GET" && request.method !== "HEAD") {
       response.writeHead(405, { allow: "GET, HEAD" }).end();

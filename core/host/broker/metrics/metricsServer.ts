@@ -1,8 +1,11 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { Server, ServerResponse } from "node:http";
+import { FOREIGN_HOST, namesForeignHost } from "../../web/access.ts";
 import type { Readiness } from "../monitoring/readiness.ts";
 import { hostAndPort } from "../net/address.ts";
+import { isLoopback } from "../security/security.ts";
+import type { NamedAddress } from "../settings/listenerValues.ts";
 import { CONTENT_TYPE } from "./exposition.ts";
 
 /** The data source that the server queries on each request. */
@@ -17,11 +20,15 @@ export interface MetricsSource {
 
 /** Serves /metrics for Prometheus, and /healthz and /readyz for Kubernetes probes. */
 export async function serveMetrics(
-  address: string,
+  { name, address }: NamedAddress,
   source: MetricsSource,
   readiness: Pick<Readiness, "problem">,
 ): Promise<Server> {
-  const server = createServer(({ method, url = "" }, response) => {
+  const { host, port } = hostAndPort(address);
+  const server = createServer((request, response) => {
+    const { method, url = "", socket } = request;
+    const isPrivate = name === "" && isLoopback(socket.localAddress ?? "");
+    if (isPrivate && namesForeignHost(request, host)) return respond(response, 403, FOREIGN_HOST);
     if (method !== "GET" && method !== "HEAD")
       return respond(response, 405, "Only GET is allowed.");
     const [pathname] = url.split("?");
@@ -32,7 +39,7 @@ export async function serveMetrics(
     if (problem !== null) return respond(response, 503, problem);
     return respond(response, 200, ["ok", ...source.healthWarnings()].join("\n"));
   });
-  await once(server.listen(hostAndPort(address)), "listening");
+  await once(server.listen({ host, port }), "listening");
   // An error such as too many open files is transient, so keep listening.
   return server.on("error", () => {});
 }

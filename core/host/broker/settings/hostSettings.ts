@@ -9,6 +9,7 @@ import {
   protocol,
   protocolMap,
 } from "./listenerValues.ts";
+import type { NamedAddress } from "./listenerValues.ts";
 import { address, choice, list, listenAddress, port } from "./setting.ts";
 import type { Setting } from "./setting.ts";
 
@@ -57,7 +58,8 @@ export const HOST_SETTINGS = {
   listeners: {
     name: "listeners",
     value: "HOST:PORT,...",
-    meaning: "addresses to listen on (default: the broker's own); :9092 means all interfaces",
+    meaning:
+      "addresses to listen on (default: the broker's own); :9092 means all interfaces, and PLAINTEXT://:9092 opens them without authentication",
     read: list(listener),
   },
   advertised: {
@@ -164,9 +166,10 @@ export const HOST_SETTINGS = {
   metrics: {
     name: "metrics.listener",
     flags: ["metrics-port"],
-    value: "[HOST:]PORT",
-    meaning: "serve /metrics, /healthz and /readyz, on localhost unless HOST is given",
-    read: (text: string) => (/^\d+$/.test(text) ? `127.0.0.1:${port(text)}` : listenAddress(text)),
+    value: "[PLAINTEXT://HOST:]PORT",
+    meaning:
+      "serve /metrics, /healthz and /readyz on localhost, or to anyone with PLAINTEXT://:PORT",
+    read: metricsListener,
   },
   keystore: {
     name: "ssl.keystore.location",
@@ -197,7 +200,7 @@ export const HOST_SETTINGS = {
   clientCertificates: {
     name: "ssl.client.auth",
     value: "none|requested|required",
-    meaning: "whether clients need a certificate (default none)",
+    meaning: "whether clients need a certificate from a CA in --tls-ca (default none)",
     read: (text: string) => {
       const value = choice(CLIENT_CERTIFICATES)(text);
       // The default value is also valid without TLS.
@@ -214,6 +217,12 @@ export const HOST_SETTINGS = {
 
 type Rows = typeof HOST_SETTINGS;
 export type HostValues = { readonly [Key in keyof Rows]?: ReturnType<Rows[Key]["read"]> };
+
+function metricsListener(text: string): NamedAddress {
+  const entry = listener(/^\d+$/.test(text) ? `127.0.0.1:${port(text)}` : text);
+  if (entry.name === "" || entry.name === "PLAINTEXT") return entry;
+  throw new WrongValue(`supports only the protocol PLAINTEXT, not ${entry.name}`);
+}
 
 function onlyPem(text: string): "PEM" {
   if (text === "PEM") return text;

@@ -83,5 +83,9 @@ const isWildcard = (address: string): boolean => ["", "0.0.0.0", "[::]"].include
 /** Whether a listener on the first address also accepts connections to the second. */
 function covers(known: string, address: string): boolean {
   const isSamePort = hostAndPort(known).port === hostAndPort(address).port;
-  return isSamePort && (isWildcard(known) || hostOf(known) === hostOf(address));
+  return isSamePort && coversHost(known, address);
 }
+
+/** Whether a listener on the first address is on all the interfaces of the second. */
+export const coversHost = (known: string, address: string): boolean =>
+  isWildcard(known) || hostOf(known) === hostOf(address);

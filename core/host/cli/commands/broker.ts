@@ -9,7 +9,7 @@ import { serveMetrics } from "../../broker/metrics/metricsServer.ts";
 import { Monitor } from "../../broker/monitoring/monitor.ts";
 import { runBroker } from "../../broker/runBroker.ts";
 import type { RunningBroker } from "../../broker/runBroker.ts";
-import { exposure, securityOf } from "../../broker/security/exposure.ts";
+import { checkExposure, checkMetricsExposure, securityOf } from "../../broker/security/exposure.ts";
 import { Security } from "../../broker/security/security.ts";
 import { networkOf } from "../../broker/settings/network.ts";
 import { readSettings, SETTING_OPTIONS } from "../../broker/settings/settings.ts";
@@ -36,8 +36,8 @@ export const broker: Command = {
   },
   examples: [
     `${CHRONIK} broker`,
-    `${CHRONIK} broker --id 1 --cluster a.example:9092,b.example:9092,c.example:9092`,
-    `${CHRONIK} broker --id 1 --cluster _kafka._tcp.example.com --cluster-size 3`,
+    `${CHRONIK} broker --id 1 --cluster a.example:9092,b.example:9092,c.example:9092 --users users.json`,
+    `${CHRONIK} broker --id 1 --cluster _kafka._tcp.example.com --cluster-size 3 --users users.json`,
     `${CHRONIK} broker --node-id 1 --peers 2@127.0.0.1:9193,3@127.0.0.1:9194`,
     `${CHRONIK} broker --config server.properties --num.partitions 6`,
   ],
@@ -56,10 +56,13 @@ export const broker: Command = {
     const startedAtMs = performance.now();
     const monitor = new Monitor(log, host.metrics !== undefined);
     const { metrics, readiness } = monitor;
+    const security = securityOf(host);
+    await checkMetricsExposure(host);
     const server =
-      metrics && (await withCommandErrors(serveMetrics(host.metrics ?? "", metrics, readiness)));
+      metrics &&
+      host.metrics &&
+      (await withCommandErrors(serveMetrics(host.metrics, metrics, readiness)));
     try {
-      const security = securityOf(host);
       const discovered =
         typeof cluster === "string"
           ? await untilStopped((signal) =>
@@ -84,6 +87,7 @@ export const broker: Command = {
       monitor.health.waitingReason = null;
       const network = networkOf(host, discovered?.addresses);
       const { addresses, listenAt, advertised } = network;
+      const warning = await checkExposure(listenAt, host);
       if (discovered !== undefined) {
         const brokers = addresses.flatMap(
           (address, at) => (address && `n${at + 1} ${address}`) || [],
@@ -119,7 +123,6 @@ export const broker: Command = {
         observer: monitor,
       };
       const running = await withCommandErrors(runBroker(options));
-      const warning = exposure(listenAt, security);
       if (warning !== null) log.write("warn", "openToOthers", warning, { listenAt });
       void running.ready.then(() => {
         const durationMs = Math.round(performance.now() - startedAtMs);

@@ -10,11 +10,10 @@ import { withFileErrors } from "../../terminal/fileError.ts";
 import { readPort } from "../command.ts";
 import type { Command } from "../command.ts";
 import { NOT_BUILT, pageFolder } from "../../packageFiles.ts";
+import { createToken, isSecret } from "../../web/access.ts";
 import { serveFolder } from "../../web/staticServer.ts";
 
 const PORT_DEFAULT = "4173";
-/** The URL path of the file given with `--open`. */
-const RUN = "run.jsonl";
 const HEADER_BYTES_MAX = 1_048_576;
 
 export const page: Command = {
@@ -53,15 +52,18 @@ export async function openInBrowser(file: string): Promise<void> {
 async function servePage(port: number, file: string | null): Promise<string> {
   const folder = pageFolder();
   if (folder === null) throw new CommandError(NOT_BUILT);
+  // The file may hold private records, so its path is a secret.
+  const run = `${createToken()}/run.jsonl`;
   const server = await serveFolder(folder, port, (request, response) => {
-    if (file === null || request.url !== `/${RUN}`) return false;
+    if (file === null || !isSecret(request.url ?? "", `/${run}`)) return false;
+    response.setHeader("cache-control", "no-store");
     pipeline(createReadStream(file), response, () => undefined);
     return true;
   }).catch((error: unknown) => {
     throw listenError(error, port);
   });
   const root = `http://localhost:${(server.address() as AddressInfo).port}/`;
-  const url = file === null ? root : `${root}?file=${RUN}`;
+  const url = file === null ? root : `${root}?file=${run}`;
   console.log(`Chronik Playground runs at ${url}`);
   if (existsSync(join(folder, "manual"))) console.log(`The manual is at ${root}manual/`);
   if (existsSync(join(folder, "api"))) console.log(`The API reference is at ${root}api/`);
