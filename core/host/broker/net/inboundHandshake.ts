@@ -34,7 +34,7 @@ export class InboundHandshake {
     this.#receiver = receiver;
     this.#security = security;
     this.#socket = socket;
-    this.#scram = security.handshakeLogin();
+    this.#scram = security.handshakeLogin(socket);
   }
 
   /** The handshake of the admitted peer; null until it is admitted. */
@@ -68,7 +68,6 @@ export class InboundHandshake {
     if (signature === null || (needsBrokerSecret && user !== BROKERS)) {
       return { refusal: needsBrokerSecret ? WRONG_BROKER_SECRET : WRONG_PASSWORD };
     }
-    this.#security.authenticated(this.#socket, user);
     return { ...this.#admit(handshake), scram: signature };
   }
 

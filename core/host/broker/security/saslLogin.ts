@@ -25,13 +25,12 @@ interface SaslResult {
   readonly text: string;
 }
 
-type Passwords = Pick<Users, "keysOf" | "isPassword">;
+export type Passwords = Pick<Users, "keysOf" | "isPassword">;
 
 interface LoginSettings {
   readonly mechanisms: readonly string[];
   /** Slows down password guessing (Kafka: connection.failed.authentication.delay.ms). */
   readonly failureDelayMs: number;
-  readonly onAuthenticated?: (user: string) => void;
 }
 
 const SIZE_BYTES = 4;
@@ -117,7 +116,7 @@ export class SaslLogin {
       const [actFor, user = "", password] = text.split("\0");
       const isMeant = password !== undefined && (actFor === "" || actFor === user);
       const isRight = isMeant && (await this.#users.isPassword(user, password));
-      return isRight ? this.#authenticated(user, "") : null;
+      return isRight ? { outcome: "authenticated", text: "" } : null;
     }
     if (this.#scram === null) {
       const mechanism = this.#mechanism as ScramMechanism;
@@ -126,11 +125,6 @@ export class SaslLogin {
       return challenge === null ? null : { outcome: "open", text: challenge };
     }
     const proof = this.#scram.check(text);
-    return proof === null ? null : this.#authenticated(this.#scram.user, proof);
-  }
-
-  #authenticated(user: string, text: string): SaslResult {
-    this.#settings.onAuthenticated?.(user);
-    return { outcome: "authenticated", text };
+    return proof === null ? null : { outcome: "authenticated", text: proof };
   }
 }

@@ -204,7 +204,10 @@ test.each([
 const loginOf = (user: string) => ({ tls: null, login: { user, password: "secret" } });
 const loggedCount = (text: string): number => logged.filter((line) => line.includes(text)).length;
 
-test("removing a user closes that user's open connections, and no others", async () => {
+test.each([
+  ["removing a user", () => removeUser(usersFile, "erin")],
+  ["a new password", () => addUser(usersFile, "erin", "another")],
+])("%s closes that user's open connections, and no others", async (_, change) => {
   await addUser(usersFile, "erin", "secret");
   await start({ users: usersFile });
   const alice = await Connection.open(addresses[0]!, loginOf("alice"));
@@ -213,7 +216,7 @@ test("removing a user closes that user's open connections, and no others", async
   const at = { host: "127.0.0.1", port: PORT };
   const admin = connectToBroker(at, ADMIN_HANDSHAKE, loginOf("erin"), events);
   await expect.poll(() => events.accepted.mock.calls).toHaveLength(1);
-  removeUser(usersFile, "erin");
+  await change();
   await expect.poll(() => [erin.isOpen, admin.destroyed]).toEqual([false, true]);
   expect(alice.isOpen).toBe(true);
   alice.close();

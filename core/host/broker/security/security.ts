@@ -4,6 +4,7 @@ import type { Socket } from "node:net";
 import { checkServerIdentity, TLSSocket } from "node:tls";
 import type { SecureContextOptions, Server, TlsOptions } from "node:tls";
 import { SaslLogin } from "./saslLogin.ts";
+import type { Passwords } from "./saslLogin.ts";
 import { SCRAM_MECHANISMS, ScramServer } from "./scram.ts";
 import { expiryMs, firstToExpire, readTlsFiles, watchTlsFiles } from "./tlsFiles.ts";
 import type { TlsFiles } from "./tlsFiles.ts";
@@ -37,8 +38,8 @@ const LOGIN_FAILURE_DELAY_MS = 100;
 export class Security {
   readonly #options: SecurityOptions;
   readonly #users: Users | null;
-  /** The user of each authenticated connection. */
-  readonly #sessions = new Map<Socket, string>();
+  /** The user and password against which each connection's login was checked. */
+  readonly #sessions = new Map<Socket, { user: string; passwordId: string | null }>();
   #context: SecureContextOptions | null;
   #firstToExpire: X509Certificate | null;
 
@@ -102,7 +103,7 @@ export class Security {
       const { problem } = this;
       if (problem !== logged) log(problem ?? "Clients can authenticate again.");
       logged = problem;
-      this.#disconnectRemovedUsers(log);
+      this.#disconnectChangedUsers(log);
     }, CHECK_INTERVAL_MS).unref();
     return () => {
       unwatch();
@@ -110,30 +111,22 @@ export class Security {
     };
   }
 
-  /** Registers a connection, so that it is closed when its user is removed. */
-  authenticated(socket: Socket, user: string): void {
-    if (socket.destroyed) return;
-    this.#sessions.set(socket, user);
-    socket.once("close", () => this.#sessions.delete(socket));
-  }
-
   /** Starts a client's SASL exchange; null if authentication is off. */
   loginOf(socket: Socket): SaslLogin | null {
     if (this.#users === null) return null;
     const isPrivate = socket instanceof TLSSocket || isLoopback(socket.remoteAddress ?? "");
-    return new SaslLogin(this.#users, {
+    return new SaslLogin(this.#passwordsFor(socket, this.#users), {
       // PLAIN sends the password itself, so the connection must be safe from eavesdropping.
       mechanisms: isPrivate ? [...SCRAM_MECHANISMS, "PLAIN"] : SCRAM_MECHANISMS,
       failureDelayMs: LOGIN_FAILURE_DELAY_MS,
-      onAuthenticated: (user) => this.authenticated(socket, user),
     });
   }
 
   /** Starts the SCRAM exchange of a broker or admin client; null if authentication is off. */
-  handshakeLogin(): ScramServer | null {
-    const users = this.#users;
-    if (users === null) return null;
-    return new ScramServer("SCRAM-SHA-256", (user) => users.keysOf("SCRAM-SHA-256", user));
+  handshakeLogin(socket: Socket): ScramServer | null {
+    if (this.#users === null) return null;
+    const passwords = this.#passwordsFor(socket, this.#users);
+    return new ScramServer("SCRAM-SHA-256", (user) => passwords.keysOf("SCRAM-SHA-256", user));
   }
 
   /** Whether the connection's certificate is valid for this broker host. Always true without TLS. */
@@ -142,6 +135,20 @@ export class Security {
     return (
       socket.authorized && checkServerIdentity(host, socket.getPeerCertificate()) === undefined
     );
+  }
+
+  /** Notes the password when it is looked up, because it can change before the login ends. */
+  #passwordsFor(socket: Socket, users: Users): Passwords {
+    socket.once("close", () => this.#sessions.delete(socket));
+    const noted = <Result>(user: string, result: Result): Result => {
+      const session = { user, passwordId: users.passwordIdOf(user) };
+      if (!socket.destroyed) this.#sessions.set(socket, session);
+      return result;
+    };
+    return {
+      keysOf: (mechanism, user) => noted(user, users.keysOf(mechanism, user)),
+      isPassword: (user, password) => noted(user, users.isPassword(user, password)),
+    };
   }
 
   #certificateProblem(): string | null {
@@ -157,15 +164,15 @@ export class Security {
     return problem === null ? null : `All users are rejected. ${problem}`;
   }
 
-  #disconnectRemovedUsers(log: (text: string) => void): void {
-    const removed = new Set<string>();
-    for (const [socket, user] of this.#sessions) {
-      if (this.#users?.has(user) === true) continue;
-      removed.add(user);
+  #disconnectChangedUsers(log: (text: string) => void): void {
+    const changed = new Set<string>();
+    for (const [socket, { user, passwordId }] of this.#sessions) {
+      if (this.#users?.passwordIdOf(user) === passwordId) continue;
+      changed.add(user);
       socket.destroy();
     }
-    if (removed.size > 0)
-      log(`Disconnected users that are no longer valid: ${[...removed].join(", ")}.`);
+    if (changed.size > 0)
+      log(`Disconnected users whose login is no longer valid: ${[...changed].join(", ")}.`);
   }
 }
 

@@ -69,9 +69,10 @@ export class Users {
     );
   }
 
-  /** Whether the user was valid at the last refresh. */
-  has(user: string): boolean {
-    return user === BROKERS || Object.hasOwn(this.#file.users, user);
+  /** Identifies the user's password at the last refresh; null if the file does not list the user. */
+  passwordIdOf(user: string): string | null {
+    const { users } = this.#file;
+    return Object.hasOwn(users, user) ? JSON.stringify(users[user]) : null;
   }
 
   /** An unknown user gets a stable salt and keys that match no password, to prevent user enumeration. */
