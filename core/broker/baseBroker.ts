@@ -21,6 +21,7 @@ import type { GroupView } from "./groups/groupView.ts";
 import { DiskGuard } from "./identity/diskGuard.ts";
 import type { DiskMark } from "./identity/diskMarks.ts";
 import { LostDisk } from "./identity/lostDisk.ts";
+import { needsConfirmation, UnconfirmedDisk } from "./identity/unconfirmedDisk.ts";
 import type { BrokerInput, BrokerOutput, MisdirectedMessage, ReadyStage } from "./io.ts";
 import type { RaftPartitions } from "./multiraft/raftPartitions.ts";
 import { BrokerNode } from "./node.ts";
@@ -48,11 +49,13 @@ export class BaseBroker {
   readonly config: BrokerConfig;
   readonly #clock: Clock;
   readonly #out: Outbox;
-  /** Null if the disk could not be recovered, or is lost. */
+  /** Null if the disk could not be recovered, is lost, or has not been confirmed yet. */
   #node: BrokerNode | null = null;
   /** Null without `config.diskMarks`. */
   #diskGuard: DiskGuard | null = null;
   #lostDisk: LostDisk | null = null;
+  /** Set while the broker waits for the other voters, after which `proceed` starts it. */
+  #waiting: { readonly disk: UnconfirmedDisk; readonly proceed: () => void } | null = null;
   #stopped: string | null = null;
   #failedAssertion: InvariantError | null = null;
   #damage: Damage | null = null;
@@ -82,22 +85,25 @@ export class BaseBroker {
 
   #start(recovered: Recovered, serve: typeof createServing): void {
     const { config } = this;
-    if (config.diskMarks !== undefined) {
-      const guard = new DiskGuard(config, recovered.walStart, this.#out);
-      this.#diskGuard = guard;
-      this.#out.stamp = () => guard.stamp;
-    }
-    if (this.#diskGuard?.isLost !== true) {
-      this.#node = new BrokerNode(
-        config,
-        recovered,
-        this.#clock,
-        this.#out,
-        serve,
-        this.#diskGuard,
-      );
-    }
-    this.#leaveIfDiskLost();
+    const guard =
+      config.diskMarks === undefined ? null : new DiskGuard(config, recovered.walStart, this.#out);
+    this.#diskGuard = guard;
+    if (guard !== null) this.#out.stamp = () => guard.stamp;
+    const proceed = (): void => {
+      this.#waiting = null;
+      if (guard?.isLost !== true)
+        this.#node = new BrokerNode(config, recovered, this.#clock, this.#out, serve, guard);
+      this.#leaveIfDiskLost();
+    };
+    if (guard === null || !needsConfirmation(config, guard.marks.own)) return proceed();
+    this.#waiting = { disk: new UnconfirmedDisk(config, guard.marks, this.#out), proceed };
+    this.#endWait();
+  }
+
+  #endWait(): null {
+    const waiting = this.#waiting;
+    if (waiting?.disk.isConfirmed === true || this.#diskGuard?.isLost === true) waiting?.proceed();
+    return null;
   }
 
   /** Discards all state recovered from a lost disk, so that the broker cannot act on it. */
@@ -107,7 +113,7 @@ export class BaseBroker {
     guard.metadataApplied(this.metadata);
     if (!guard.isLost) return;
     this.#node = null;
-    this.#lostDisk = new LostDisk(this.config, guard.own, guard.marks, this.#out);
+    this.#lostDisk = new LostDisk(this.config, guard.marks, this.#out);
   }
 
   /**
@@ -118,11 +124,15 @@ export class BaseBroker {
     const misdirected = asMisdirected(input, this.id);
     if (misdirected !== null) this.#lastMisdirected = misdirected;
     else if (this.#lostDisk !== null) return this.#lostDisk.step(input, nowUs);
-    const node = this.#node;
-    if (node === null || this.#stopped !== null) return;
+    if (this.#stopped !== null) return;
     this.#clock.nowUs = nowUs;
     if (input.kind === "tick" || input.kind === "cleanLogs") {
       this.#clock.wallOffsetUs = this.config.wallClockOffsetUs?.() ?? 0;
+    }
+    const node = this.#node;
+    if (node === null) {
+      if (misdirected === null) this.#waiting?.disk.step(input);
+      return this.#guard(() => this.#endWait());
     }
     this.#guard(() => {
       const failure = misdirected === null ? dispatch(node, input) : null;
@@ -211,6 +221,11 @@ export class BaseBroker {
     return this.#lostDisk?.reason ?? null;
   }
 
+  /** For whom a broker with an empty or copied disk is waiting before it takes part, and what to do about it; or null. */
+  get waitingReason(): string | null {
+    return this.#waiting?.disk.reason ?? null;
+  }
+
   /** The end of `outOfService`: why the cluster has not replaced the lost disk yet, and the fix. Otherwise null. */
   get repairObstacle(): string | null {
     return this.#lostDisk?.obstacle ?? null;
@@ -226,7 +241,7 @@ export class BaseBroker {
 
   /** True if nothing was ever written to the disk. Requires `config.diskMarks`. */
   get isDiskEmpty(): boolean {
-    return this.#diskGuard?.own.sequence === 0 && (this.wal?.lastSequence ?? 0) === 0;
+    return this.#diskGuard?.marks.own.sequence === 0 && (this.wal?.lastSequence ?? 0) === 0;
   }
 
   /** The host saves these marks for `config.diskMarks`. The array is replaced when a mark changes. */
@@ -251,7 +266,7 @@ export class BaseBroker {
 
   /** The disk generation: 0 for the node's first disk, incremented with each replacement. */
   get generation(): number {
-    return this.#diskGuard?.own.generation ?? this.#out.generation;
+    return this.#diskGuard?.marks.own.generation ?? this.#out.generation;
   }
 
   /** True while the disk is full and writes cannot be acknowledged. */

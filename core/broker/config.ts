@@ -211,6 +211,13 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    * undetected if the broker writes past its mark before it hears from a peer.
    */
   readonly startId?: number;
+  /**
+   * With `diskMarks`, a founder whose disk is empty neither writes nor votes until it has heard from all the others.
+   * Default: a majority of empty disks founds a cluster, even if one exists.
+   */
+  readonly awaitsFounders?: boolean;
+  /** With `diskMarks`, the broker neither writes nor votes until all other voters know of no later write to its disk. */
+  readonly isDiskCopy?: boolean;
   /** Report each sync to all brokers within a tick. Default: piggyback it on the next message. */
   readonly announceSyncs?: boolean;
   /**

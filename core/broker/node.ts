@@ -156,7 +156,7 @@ export class BrokerNode {
     this.#lifecycle = new BrokerLifecycle(
       { partitions, ...context },
       controller,
-      () => !this.context.wal.isFull && !this.#isStalled,
+      () => !this.context.wal.isFull && !this.#isStalled && !this.#isDiskIdPending,
       () => diskGuard?.marks.all ?? [],
     );
     const snapshot = storage.snapshot();
@@ -185,7 +185,7 @@ export class BrokerNode {
       const { config, state, out } = this.context;
       const isOwnDisk = state.metadata.nodes.get(config.id)?.generation === out.generation;
       if (isOwnDisk) this.#catchUp.registered(state.appliedIndex);
-      if (this.#catchUp.isDone) this.#diskGuard?.registered();
+      if (this.#catchUp.isDone) this.#diskGuard?.marks.accepted();
     }
     this.serving.settle(brokerEpoch);
   }
@@ -309,6 +309,12 @@ export class BrokerNode {
   get #isStalled(): boolean {
     const stalledUs = Math.max(this.#disk.stalledUs, this.readyLoop?.heldUs ?? 0);
     return stalledUs >= this.context.config.brokerSessionTimeoutUs;
+  }
+
+  /** The host stores a founder's disk id with the first write, and the cluster must not register one that a crash can lose. */
+  get #isDiskIdPending(): boolean {
+    const { awaitsFounders = false } = this.context.config;
+    return awaitsFounders && this.readyLoop !== null && this.#diskGuard?.marks.own.sequence === 0;
   }
 
   get isDiskFull(): boolean {

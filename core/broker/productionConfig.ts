@@ -39,4 +39,5 @@ export const PRODUCTION_BROKER_CONFIG: Omit<BrokerConfig, "id" | "peers" | "rand
   ...DEFAULT_BROKER_CONFIG,
   ...SHIPPED_TUNING,
   ...KAFKA_DEFAULTS,
+  awaitsFounders: true,
 };

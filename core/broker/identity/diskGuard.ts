@@ -4,11 +4,8 @@ import type { WalStart } from "../../wal/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { PeerMessage } from "../io.ts";
 import type { Outbox } from "../outbox.ts";
-import { DiskMarks, diverge, isAhead } from "./diskMarks.ts";
+import { DiskMarks } from "./diskMarks.ts";
 import type { DiskMark, DiskStamp } from "./diskMarks.ts";
-
-/** Every message carries the starts, so only this many remain once a majority has checked them all. */
-const STARTS_KEPT = 4;
 
 /**
  * Detects that this broker's disk is not the one the cluster expects. Brokers report to each other how far
@@ -19,7 +16,6 @@ export class DiskGuard {
   readonly marks: DiskMarks;
   readonly #config: BrokerConfig;
   readonly #out: Outbox;
-  #own: DiskMark;
   #nodes: ClusterMetadata["nodes"] | null = null;
   #stamp: DiskStamp;
   /** The peers that have been sent a disk status since the last tick. */
@@ -30,15 +26,9 @@ export class DiskGuard {
   constructor(config: BrokerConfig, wal: WalStart, out: Outbox) {
     this.#config = config;
     this.#out = out;
-    this.marks = new DiskMarks(config.id, config.diskMarks ?? []);
-    this.#own = this.marks.start(wal, config.startId);
+    this.marks = new DiskMarks(config.diskMarks ?? [], wal, config.startId);
     const { diskId = "" } = config;
     this.#stamp = { diskId, generation: wal.generation, marks: this.marks.all };
-  }
-
-  /** The actual generation and durable sequence of this broker's disk. */
-  get own(): DiskMark {
-    return this.#own;
   }
 
   get stamp(): DiskStamp {
@@ -49,39 +39,19 @@ export class DiskGuard {
   }
 
   get isLost(): boolean {
-    const { node } = this.#own;
-    return isAhead(this.marks.of(node), this.#own) || this.#isUnregistered(node, this.#stamp);
+    return this.marks.isLost || this.#isUnregistered(this.#config.id, this.#stamp);
   }
 
   /** Whether a message may be handled. Notifies the sender if its disk is not the current one. */
   accepts(from: NodeId, { stamp }: PeerMessage): boolean {
     if (stamp === undefined) return true;
-    const known = this.marks.of(from);
-    // Ignoring the marks of a wrong disk lets the right one return.
-    const isWrongDisk =
-      this.#isUnregistered(from, stamp) ||
-      stamp.marks.some((mark) => mark.node === from && diverge(mark, known));
-    if (!isWrongDisk) for (const mark of stamp.marks) this.marks.raise(mark);
+    const isWrongDisk = this.#isUnregistered(from, stamp) || !this.marks.merge(from, stamp.marks);
     if (isWrongDisk || stamp.generation < this.marks.of(from).generation) this.#notify(from);
     return !isWrongDisk && !this.isLost;
   }
 
   synced(sequence: number): void {
-    if (sequence <= this.#own.sequence) return;
-    this.#setOwn({ ...this.#own, sequence });
-    this.#announce();
-  }
-
-  /** Called once a majority has committed this start's registration. */
-  registered(): void {
-    const { starts = [] } = this.#own;
-    if (starts.length > STARTS_KEPT)
-      this.#setOwn({ ...this.#own, starts: starts.slice(-STARTS_KEPT) });
-  }
-
-  #setOwn(own: DiskMark): void {
-    this.#own = own;
-    this.marks.set(own);
+    if (this.marks.synced(sequence)) this.#announce();
   }
 
   metadataApplied({ nodes }: ClusterMetadata): void {
@@ -105,9 +75,9 @@ export class DiskGuard {
   /** The first sync after a pause is announced immediately, later ones once per tick. */
   #announce(): void {
     const { id, peers, announceSyncs = false } = this.#config;
-    if (!announceSyncs || !this.#mayAnnounce || this.#announced === this.#own) return;
+    if (!announceSyncs || !this.#mayAnnounce || this.#announced === this.marks.own) return;
     this.#mayAnnounce = false;
-    this.#announced = this.#own;
+    this.#announced = this.marks.own;
     for (const node of new Set([...peers, ...(this.#nodes?.keys() ?? [])])) {
       if (node === id || this.#nodes?.get(node)?.state === "removed") continue;
       this.#out.sendRequest(node, { api: "diskStatus" });

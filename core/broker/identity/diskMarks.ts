@@ -23,6 +23,9 @@ export interface DiskStart {
 /** The sequence of a mark that no disk can reach, because two copies have each synced records that the other lacks. */
 export const FORKED: number = Number.MAX_SAFE_INTEGER;
 
+/** Every message carries the starts, so only this many remain once a majority has checked them all. */
+const STARTS_KEPT = 4;
+
 /** The disk information attached to every inter-broker message. */
 export interface DiskStamp {
   /** The ID of the sender's disk; empty if it has none. */
@@ -52,6 +55,9 @@ function writerOf(sequence: number, { starts }: DiskMark): number | undefined {
   return starts?.findLast(({ afterSequence }) => afterSequence < sequence)?.id;
 }
 
+/** The start that wrote the mark's last record, if that is known. */
+export const lastWriterOf = (mark: DiskMark): number | undefined => writerOf(mark.sequence, mark);
+
 /** The other brokers that could be the controller: the initial voters and any that joined later. */
 export function othersOf(
   id: NodeId,
@@ -61,14 +67,39 @@ export function othersOf(
   return [...new Set([...peers, ...marks.map(({ node }) => node)])].filter((node) => node !== id);
 }
 
-/** The highest known mark for each broker. */
+/** The highest mark that a broker, or a node of `replicate()`, knows of each disk, and where its own disk really is. */
 export class DiskMarks {
-  readonly #self: NodeId;
   #all: readonly DiskMark[];
+  #own: DiskMark;
 
-  constructor(self: NodeId, saved: readonly DiskMark[]) {
-    this.#self = self;
+  /** Records a start on a recovered log, unless that log is behind its mark. */
+  constructor(
+    saved: readonly DiskMark[],
+    {
+      node,
+      generation,
+      lastSequence: sequence,
+    }: Pick<WalStart, "node" | "generation" | "lastSequence">,
+    startId: number | undefined,
+  ) {
     this.#all = saved;
+    const known = this.of(node);
+    const earlier = known.generation === generation ? (known.starts ?? []) : [];
+    // A start that wrote nothing is dropped, so that a crash loop does not grow the list.
+    const starts = earlier.filter(({ afterSequence }) => afterSequence < sequence);
+    if (startId !== undefined) starts.push({ id: startId, afterSequence: sequence });
+    this.#own = { node, generation, sequence, ...(starts.length > 0 && { starts }) };
+    if (!this.isLost) this.#set(this.#own);
+  }
+
+  /** The actual generation and durable sequence of this node's disk. */
+  get own(): DiskMark {
+    return this.#own;
+  }
+
+  /** Whether this node's disk lacks records that it is known to have synced. */
+  get isLost(): boolean {
+    return isAhead(this.of(this.#own.node), this.#own);
   }
 
   /** Returns the same array until a mark changes. */
@@ -80,29 +111,49 @@ export class DiskMarks {
     return this.#all.find((mark) => mark.node === node) ?? { node, generation: 0, sequence: 0 };
   }
 
-  /** Records a start on a recovered log, unless that log is behind its mark. Returns the log's actual mark. */
-  start({ node, generation, lastSequence: sequence }: WalStart, id: number | undefined): DiskMark {
-    const saved = this.of(node);
-    const earlier = saved.generation === generation ? (saved.starts ?? []) : [];
-    // A start that wrote nothing is dropped, so that a crash loop does not grow the list.
-    const starts = earlier.filter(({ afterSequence }) => afterSequence < sequence);
-    if (id !== undefined) starts.push({ id, afterSequence: sequence });
-    const own = { node, generation, sequence, ...(starts.length > 0 && { starts }) };
-    if (!isAhead(saved, own)) this.set(own);
-    return own;
+  /** Returns whether that is news. */
+  synced(sequence: number): boolean {
+    if (sequence <= this.#own.sequence) return false;
+    this.#setOwn({ ...this.#own, sequence });
+    return true;
   }
 
-  /** A broker keeps the starts of its own disk, because a write in flight may still carry it past the mark. */
+  /** Called once a majority has committed an entry together with this start. */
+  accepted(): void {
+    const { starts = [] } = this.#own;
+    if (starts.length > STARTS_KEPT)
+      this.#setOwn({ ...this.#own, starts: starts.slice(-STARTS_KEPT) });
+  }
+
+  /** Takes over a peer's marks. Returns false if its disk is the wrong one, whose marks are ignored so that the right one can return. */
+  merge(from: NodeId, marks: readonly DiskMark[]): boolean {
+    const known = this.of(from);
+    if (marks.some((mark) => mark.node === from && diverge(mark, known))) return false;
+    for (const mark of marks) this.raise(mark);
+    return true;
+  }
+
+  /** A node keeps the starts of its own disk, because a write in flight may still carry it past the mark. */
   raise(mark: DiskMark): void {
     const { node, generation } = mark;
     const known = this.#all.find((one) => one.node === node);
-    if (known === undefined || generation > known.generation) this.set(mark);
-    else if (diverge(mark, known)) this.set({ node, generation, sequence: FORKED });
+    if (known === undefined || generation > known.generation) this.#set(mark);
+    else if (diverge(mark, known)) this.#set({ node, generation, sequence: FORKED });
     else if (!isAhead(mark, known)) return;
-    else this.set(node === this.#self ? { ...known, sequence: mark.sequence } : mark);
+    else this.#set(node === this.#own.node ? { ...known, sequence: mark.sequence } : mark);
   }
 
-  set(mark: DiskMark): void {
+  forget(isGone: (node: NodeId) => boolean): void {
+    const kept = this.#all.filter(({ node }) => !isGone(node));
+    if (kept.length < this.#all.length) this.#all = kept;
+  }
+
+  #setOwn(own: DiskMark): void {
+    this.#own = own;
+    this.#set(own);
+  }
+
+  #set(mark: DiskMark): void {
     const at = this.#all.findIndex(({ node }) => node === mark.node);
     this.#all = at < 0 ? [...this.#all, mark] : this.#all.with(at, mark);
   }

@@ -1,4 +1,3 @@
-import { NO_NODE } from "../../base/ids.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type { JoinResponse } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
@@ -6,11 +5,12 @@ import type { BrokerInput, PeerMessage } from "../io.ts";
 import type { Outbox } from "../outbox.ts";
 import { FORKED, othersOf } from "./diskMarks.ts";
 import type { DiskMark, DiskMarks } from "./diskMarks.ts";
+import { turnAway } from "./turnAway.ts";
 
 const WAITING =
   "The broker will not vote, lead or serve clients until the cluster has replaced the disk.";
 const NO_CONTROLLER =
-  "Replacing the disk requires a controller, which a majority must elect without this broker. Start the other brokers, or restore the latest disk if they are too few.";
+  "Replacing the disk requires a controller, which a majority must elect without this broker. Start the other brokers. If they are too few, start this one with its latest disk, and check that its volume is mounted.";
 
 /**
  * Runs in place of a broker whose disk is lost. It uses neither the disk nor Raft, and only asks the
@@ -19,7 +19,6 @@ const NO_CONTROLLER =
  */
 export class LostDisk {
   readonly #config: BrokerConfig;
-  readonly #own: DiskMark;
   readonly #marks: DiskMarks;
   readonly #out: Outbox;
   readonly #problem: string;
@@ -32,9 +31,9 @@ export class LostDisk {
   /** The generation of the replacement disk; null until the cluster has removed the lost one. */
   nextGeneration: number | null = null;
 
-  constructor(config: BrokerConfig, own: DiskMark, marks: DiskMarks, out: Outbox) {
+  constructor(config: BrokerConfig, marks: DiskMarks, out: Outbox) {
+    const { own } = marks;
     this.#config = config;
-    this.#own = own;
     this.#marks = marks;
     this.#out = out;
     this.#problem = describeProblem(own, marks.of(own.node));
@@ -48,13 +47,7 @@ export class LostDisk {
   step(input: BrokerInput, nowUs: number): void {
     if (input.kind === "tick") this.#requestReplacement(nowUs);
     else if (input.kind === "peerMessage") this.#peerMessage(input.message, nowUs);
-    else if (input.kind === "clientFrame") this.#out.refuse(input.connection, this.#problem);
-    else if (input.kind === "adminRequest") {
-      const { connection, correlationId } = input;
-      const error = { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage: this.reason };
-      const response = { api: "admin", ...error, controllerId: NO_NODE, result: null } as const;
-      this.#out.respond({ kind: "admin", connection, correlationId }, response);
-    }
+    else turnAway(input, this.#out, this.#problem, this.reason);
   }
 
   #requestReplacement(nowUs: number): void {
@@ -67,7 +60,7 @@ export class LostDisk {
     // Peers drop requests from a generation that they know has been replaced.
     const { generation } = this.#marks.of(id);
     this.#out.generation = generation;
-    const lostDisk = this.#own.sequence === 0 ? "empty" : "outdated";
+    const lostDisk = this.#marks.own.sequence === 0 ? "empty" : "outdated";
     const request = { api: "join", node: id, address: addressOf(id), generation } as const;
     for (const peer of othersOf(id, peers, this.#marks.all)) {
       this.#out.sendRequest(peer, { ...request, lostDisk });

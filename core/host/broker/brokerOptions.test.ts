@@ -20,7 +20,7 @@ async function defaultsIn(folder: string, config: Partial<BrokerConfig> = {}) {
   const options = { id: 1, addresses: ["127.0.0.1:9092"], folder, config, log: () => {} };
   const storage = await openDirectory(options);
   const { directory } = storage;
-  await directory.save();
+  await directory.begin();
   await storage.close();
   const broker = brokerConfigOf(options, directory.identity, () => undefined);
   return [broker.autoCreateTopics, defaultOptions("t", broker)["message.timestamp.after.max.ms"]];

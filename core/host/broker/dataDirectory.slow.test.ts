@@ -1,4 +1,5 @@
 import {
+  chmodSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -13,6 +14,7 @@ import { join } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readSegmentHeader } from "../../wal/segmentHeader.ts";
+import { contentsOf, sharedIn } from "../testing/directoryContents.ts";
 import { testPort } from "../testing/testPorts.ts";
 import { sendAdminRequest } from "../client/adminClient.ts";
 import { runBroker } from "./runBroker.ts";
@@ -170,6 +172,114 @@ describe("a cluster member that has lost data", () => {
     expect(existsSync(path("n3", "broker.log"))).toBe(true);
     await expectRecords(1);
   });
+});
+
+describe("a broker waits for the others", () => {
+  const responseOf = async (id: number) =>
+    (await sendAdminRequest([FOUR[id - 1]!], { kind: "clusterStatus" }))?.errorMessage;
+  const expectResponse = (id: number, text: string) =>
+    expect.poll(() => responseOf(id), WAIT).toContain(text);
+  /** Several election timeouts, after which a majority would have a controller. */
+  const pause = () => new Promise((resolve) => setTimeout(resolve, 1_500));
+
+  function replace(name: string, by: string): void {
+    rmSync(path(name), { recursive: true });
+    cpSync(path(by), path(name), { recursive: true });
+  }
+
+  function move(name: string): void {
+    cpSync(path(name), path(`${name}.copy`), { recursive: true });
+    replace(name, `${name}.copy`);
+  }
+
+  test("if it is an empty founder, so a majority without its volumes founds nothing", async () => {
+    await startAll();
+    await produce();
+    await stopAllInSync();
+    await Promise.all([1, 2].map((id) => start(id, { folder: path(`mount${id}`) })));
+    await pause();
+    await expectResponse(1, "Waiting for n3.");
+    await start(3);
+    for (const id of [1, 2]) await expectResponse(id, "its volume is mounted");
+    await expectResponse(1, "although the broker has stored data before");
+    expect([contentsOf(path("mount1")), contentsOf(path("mount2"))]).toEqual([{}, {}]);
+    await Promise.all([1, 2].map((id) => running.get(id)!.stop()));
+    await startAll({}, [1, 2]);
+    await expectRecords(1);
+  });
+
+  test("if its directory is a copy, which cannot outvote the only broker that knows better", async () => {
+    await startAll();
+    await produce();
+    await stopAllInSync();
+    cpSync(path("n2"), path("backup"), { recursive: true });
+    await startAll({}, [1, 2]);
+    await produce();
+    await stopAll();
+    replace("n2", "backup");
+    await Promise.all([start(2), start(3)]);
+    await pause();
+    await expectResponse(2, "Waiting for n1 to confirm");
+    expect(contentsOf(path("n2"))).toEqual(contentsOf(path("backup")));
+    await startAll({}, [1]);
+    await expectRecords(2);
+  });
+
+  test("only once after a whole cluster has been copied", async () => {
+    await startAll();
+    await produce();
+    await stopAllInSync();
+    ["n1", "n2", "n3"].forEach(move);
+    await startAll();
+    await stopAllInSync();
+    await startAll({}, [1, 2]);
+    await expectRecords(1);
+    expect(existsSync(path("n1", "replaced-1"))).toBe(false);
+  });
+
+  test("unless its marks are deleted, as it advises if a voter is gone for good", async () => {
+    await startAll();
+    await produce();
+    await stopAllInSync();
+    move("n1");
+    await Promise.all([start(1), start(2)]);
+    await expectResponse(1, "delete its file disk-marks");
+    await running.get(1)!.stop();
+    rmSync(path("n1", "disk-marks"));
+    await startAll({}, [1]);
+    await expectRecords(1);
+  });
+});
+
+describe("a running broker stops", () => {
+  test("once its directory is deleted", async () => {
+    await startAll(ALONE, [1]);
+    rmSync(path("n1"), { recursive: true });
+    expect(await running.get(1)!.stopped).toContain("deleted or replaced");
+  });
+
+  test("instead of acknowledging a write to a deleted file", async () => {
+    await startAll(ALONE, [1]);
+    const producer = kafka().producer({ retry: { retries: 0 } });
+    await produce();
+    await producer.connect();
+    remove(filesOf("n1", /\.log$/));
+    const messages = [{ partition: 0, value: "lost" }];
+    await expect(producer.send({ topic: "orders", messages })).rejects.toThrow(/connection/i);
+    await producer.disconnect();
+    expect(await running.get(1)!.stopped).toMatch(/deleted or replaced|ENOENT/);
+  });
+});
+
+test("a directory is private, even if an earlier release has shared it", async () => {
+  await startAll(ALONE, [1]);
+  await produce();
+  await stopAll();
+  expect(sharedIn(path("n1"))).toEqual([]);
+  for (const name of [".", ...readdirSync(path("n1"))]) chmodSync(path("n1", name), 0o755);
+  await startAll(ALONE, [1]);
+  await stopAll();
+  expect(sharedIn(path("n1"))).toEqual([]);
 });
 
 describe("a directory is rejected", () => {

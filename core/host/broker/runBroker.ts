@@ -4,6 +4,7 @@ import { nodeId, observeBroker } from "../../broker/index.ts";
 import type { Broker, BrokerHost } from "../../broker/index.ts";
 import { enableNativeCode } from "../native.ts";
 import type { BrokerDirectory } from "../storage/brokerDirectory.ts";
+import { WATCH_INTERVAL_MS } from "../storage/disk/directoryWatch.ts";
 import { BrokerLoop } from "./brokerLoop.ts";
 import { brokerConfigOf, openDirectory, silenceLimitOf, warnOperator } from "./brokerOptions.ts";
 import type { BrokerOptions } from "./brokerOptions.ts";
@@ -56,6 +57,7 @@ class BrokerProcess implements RunningBroker {
   readonly #releases: PeerReleases;
   readonly #links: PeerLinks;
   readonly #loop: BrokerLoop;
+  readonly #watch: NodeJS.Timeout;
   #end: (reason: string | null) => void = () => {};
   /** Null once it has been called. */
   #becomeReady: (() => void) | null = null;
@@ -95,6 +97,10 @@ class BrokerProcess implements RunningBroker {
       observer: options.observer,
       stepped: (broker) => this.#stepped(broker),
     });
+    this.#watch = setInterval(() => {
+      const { problem } = storage.directory;
+      if (problem !== null) void this.#stop(problem);
+    }, WATCH_INTERVAL_MS).unref();
     this.stopped = new Promise((resolve) => (this.#end = resolve));
     this.ready = new Promise((resolve) => (this.#becomeReady = resolve));
   }
@@ -207,6 +213,7 @@ class BrokerProcess implements RunningBroker {
   }
 
   async #close(): Promise<void> {
+    clearInterval(this.#watch);
     this.#loop.halt();
     await this.#restarting;
     this.#loop.halt();

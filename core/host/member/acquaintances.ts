@@ -1,10 +1,14 @@
 import { formatList } from "../../base/format.ts";
 import { nodeId } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
+import type { DiskMark } from "../../broker/index.ts";
 import { ReplicationError } from "../../member/call.ts";
 import { checkVersion } from "../../member/cluster.ts";
 import type { Cluster } from "../../member/cluster.ts";
 import type { Roster } from "../../member/roster.ts";
+import type { RaftDirectory } from "../storage/raftDirectory.ts";
+import { Confirmation } from "./confirmation.ts";
+import type { OpenDirectory } from "./directory.ts";
 import { clusterName, isSuccessor, lostDisk, relationOf, writeIdentity } from "./identity.ts";
 import type { Identity } from "./identity.ts";
 import { RELEASE } from "./protocol.ts";
@@ -14,15 +18,25 @@ import type { Introduction, Release } from "./protocol.ts";
 export class Acquaintances {
   identity: Identity;
   isStarting = true;
+  /** Null if the directory needs none. */
+  readonly confirmation: Confirmation | null;
   readonly #directory: string;
+  readonly #files: RaftDirectory;
   readonly #roster: () => Roster;
   /** The addresses of members at which a node of another cluster runs. */
   readonly #foreign = new Set<string>();
 
-  constructor(directory: string, identity: Identity, roster: () => Roster) {
+  constructor(
+    directory: string,
+    { files, identity, isFounding }: OpenDirectory,
+    roster: () => Roster,
+  ) {
     this.identity = identity;
     this.#directory = directory;
+    this.#files = files;
     this.#roster = roster;
+    const isNeeded = isFounding || files.isCopy;
+    this.confirmation = isNeeded ? new Confirmation(files.marks, roster, !isFounding) : null;
   }
 
   get introduction(): Introduction {
@@ -30,7 +44,14 @@ export class Acquaintances {
     const seats = this.isSeated ? this.#roster().seats : [];
     const members = seats.map(({ id }) => id);
     const voters = seats.flatMap(({ id, role }) => (role === "voter" ? id : []));
-    return { ...RELEASE, address: identity.address, identity, isStarting, members, voters };
+    const own = { ...RELEASE, address: identity.address, identity, isStarting, members, voters };
+    const { marks } = this.#files;
+    return { ...own, marks: marks.all, ...(this.isSeated && { roster: this.#roster().save() }) };
+  }
+
+  /** The last record that this node's disk has synced. */
+  get synced(): number {
+    return this.#files.marks.own.sequence;
   }
 
   /** False until a new member has applied its own addition. Its roster is older, and may list strangers. */
@@ -82,8 +103,32 @@ export class Acquaintances {
     checkVersion(other.cluster, RELEASE.clusterVersion);
     this.#foreign.delete(other.address);
     const problem = this.versionProblem(introduction);
-    if (problem === null && !this.isStarting && !introduction.isStarting) this.#record(other);
-    return problem;
+    if (problem !== null) return problem;
+    if (counts && !this.#compareMarks(introduction)) return "its directory is outdated";
+    if (!this.isStarting && !introduction.isStarting) this.#record(other);
+    return null;
+  }
+
+  /** A peer reports a sync, on the disk that it has introduced with this mark. */
+  peerSynced(mark: DiskMark, sequence: number): void {
+    this.#files.marks.raise({ ...mark, sequence });
+    this.#files.saveMarks();
+  }
+
+  /** Returns false if the other node's directory is not the one whose writes this node knows. */
+  #compareMarks(other: Introduction): boolean {
+    const { marks } = this.#files;
+    const { id, address } = this.identity;
+    const roster = this.#roster();
+    const isRightDisk = marks.merge(other.identity.id, other.marks ?? []);
+    marks.forget((node) => node !== id && roster.isRemoved(node));
+    this.#files.saveMarks();
+    if (marks.isLost) {
+      const finding = `${other.address} knows of later writes by ${address}, so ${this.#directory} is an outdated copy.`;
+      throw lostDisk(finding, address, keepsMajority(other.voters, id));
+    }
+    this.confirmation?.heard(other);
+    return isRightDisk;
   }
 
   /** Why a node of this release would stop at an entry that it cannot apply, or null. */
@@ -110,7 +155,7 @@ export class Acquaintances {
     const otherwise = isSuccessor(this.identity, other)
       ? `If the recovery was a mistake, stop ${other.address}.`
       : "Otherwise, check each node's directory, and that all have the same founders in the same order.";
-    const fix = `To add this node to that cluster, start it with an empty directory and the option "join". ${otherwise}`;
+    const fix = `Keep this directory, which may be the only copy of its data. To add this node to that cluster, start it with a new directory and the option "join". ${otherwise}`;
     const message = `${own}, but ${formatList(addresses)} to ${this.otherCluster(other)}. ${fix}`;
     return new ReplicationError("WRONG_DIRECTORY", message);
   }

@@ -21,6 +21,7 @@ import { invalidOption } from "./options.ts";
 import type { Settings } from "./options.ts";
 import { refusal } from "./protocol.ts";
 import type { Hello } from "./protocol.ts";
+import type { TlsOptions } from "./types.ts";
 
 /** Takes the payload of each frame after the first. */
 export type Reader = (payload: Uint8Array) => void;
@@ -49,7 +50,7 @@ export class Connections {
 
   private constructor({ tls, endpoints }: Settings) {
     this.#endpoints = endpoints;
-    this.#security = securityOf(tls);
+    this.#security = securityOf(tls || undefined);
     const options = { noDelay: true, keepAlive: true };
     const { serverOptions } = this.#security;
     const accept = (socket: Socket): void => {
@@ -72,6 +73,11 @@ export class Connections {
   static async listen(settings: Settings): Promise<Connections> {
     const { endpoints, tls } = settings;
     const address = endpoints[settings.address] ?? settings.address;
+    if (tls === undefined && !isLoopback(hostAndPort(address).host)) {
+      throw invalidOption(
+        `replicate(): anyone who can reach ${address} could read and change the replicated state. Pass "tls: { keystore, truststore }", or "tls: false" if you trust the network.`,
+      );
+    }
     const connections = new Connections(settings);
     try {
       await once(connections.#server.listen(hostAndPort(address)), "listening");
@@ -83,11 +89,6 @@ export class Connections {
     }
     // An error such as too many open files is transient.
     connections.#server.on("error", (error) => process.emitWarning(error));
-    if (tls === undefined && !isLoopback(hostAndPort(address).host)) {
-      process.emitWarning(
-        `Anyone who can reach ${address} can read and change the replicated state. Pass the option "tls".`,
-      );
-    }
     return connections;
   }
 
@@ -161,7 +162,7 @@ export class Connections {
 }
 
 /** A certificate is only "requested", because OpenSSL would reject a bad one without naming the reason to either end. */
-function securityOf(tls: Settings["tls"]): Security {
+function securityOf(tls: TlsOptions | undefined): Security {
   try {
     return new Security({ tls, clientCertificates: "requested" });
   } catch (error) {

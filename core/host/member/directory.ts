@@ -6,32 +6,33 @@ import { ReplicationError } from "../../member/call.ts";
 import { checkVersion, CLUSTER_VERSION } from "../../member/cluster.ts";
 import { Roster } from "../../member/roster.ts";
 import { createDirectory } from "../storage/disk/directorySync.ts";
+import { watchDirectory } from "../storage/disk/directoryWatch.ts";
 import { IDENTITY_FILE, newDiskId } from "../storage/disk/identity.ts";
 import type { FileStorage } from "../storage/fileStorage.ts";
+import type { RaftDirectory } from "../storage/raftDirectory.ts";
 import { isSameMembership } from "../storage/storedMembership.ts";
-import { isRecovering, removeNodeFiles, storageOf, whileLocked } from "./files.ts";
-import {
-  clusterName,
-  hasLog,
-  lostDisk,
-  MEMBER_FILE,
-  readIdentity,
-  writeIdentity,
-} from "./identity.ts";
+import { isRecovering, raftDirectoryOf, removeNodeFiles, whileLocked } from "./files.ts";
+import { clusterName, hasLog, lostDisk, MEMBER_FILE, readIdentity } from "./identity.ts";
 import type { Identity } from "./identity.ts";
 import { invalidOption } from "./options.ts";
 import type { Settings } from "./options.ts";
 import type { Admission } from "./protocol.ts";
 
 export interface OpenDirectory {
-  readonly storage: FileStorage;
+  readonly files: RaftDirectory;
   /** It is stored once the start has succeeded. */
   readonly identity: Identity;
+  /** Whether the directory had an identity file. */
+  readonly isClaimed: boolean;
+  /** Whether it is a founder's, and unused. */
+  readonly isFounding: boolean;
+  /** See `watchDirectory`. */
+  readonly isAsLeft: (isStored: boolean) => boolean;
 }
 
 type Join = (contact: string) => Promise<Admission>;
 
-/** Locks a node's directory for a new start. At the first start, `admit` may be called. */
+/** Locks and reads a node's directory for a new start. At the first start, `admit` may be called. */
 export async function openDirectory(settings: Settings, admit: Join): Promise<OpenDirectory> {
   const { directory, address, founders, snapshotEntries } = settings;
   if (isRecovering(directory))
@@ -41,13 +42,16 @@ export async function openDirectory(settings: Settings, admit: Join): Promise<Op
   const known = stored ?? (await firstIdentity(settings, admit));
   // The clock keeps a directory that was restored from a backup from repeating a start.
   const identity = { ...known, address, start: Math.max(known.start + 1, Date.now()) };
-  const storage = await storageOf(directory, identity, Math.floor(snapshotEntries / 10));
-  const opened = { storage, identity };
+  const files = await raftDirectoryOf(directory, identity, Math.floor(snapshotEntries / 10));
+  const { storage } = files;
+  const isAsLeft = watchDirectory(directory, MEMBER_FILE);
+  const isFounding = isUnused(storage, identity) && identity.id <= identity.founders.length;
+  const opened = { files, identity, isClaimed: stored !== null, isFounding, isAsLeft };
   const hasOtherFounders = founders !== undefined && founders.join() !== identity.founders.join();
   try {
-    if (stored === null) claim(opened, settings);
+    if (stored === null) checkUnclaimed(storage, identity, settings);
     if (!hasOtherFounders) return opened;
-    if (!isUnused(opened)) throw otherFounders(identity, settings);
+    if (!isUnused(storage, identity)) throw otherFounders(identity, settings);
   } catch (error) {
     await storage.close();
     throw error;
@@ -59,7 +63,7 @@ export async function openDirectory(settings: Settings, admit: Join): Promise<Op
 }
 
 /** Whether the node has neither stored anything nor met a peer. */
-export const isUnused = ({ storage, identity }: OpenDirectory): boolean =>
+export const isUnused = (storage: FileStorage, identity: Identity): boolean =>
   isEmpty(storage) && Object.keys(identity.disks).length === 1;
 
 /** Undoes the creation of an unused directory, whose storage must be closed. */
@@ -75,7 +79,7 @@ const isEmpty = (storage: FileStorage): boolean =>
 async function firstIdentity(settings: Settings, admit: Join): Promise<Identity> {
   const { directory, address, founders = [], join: contact } = settings;
   if (settings.existing === true) {
-    const finding = `The directory ${directory} has no file ${MEMBER_FILE}, but the option "existing" is set. Check the path, and that its volume is mounted.`;
+    const finding = `The directory ${directory} has no file ${MEMBER_FILE}, but the option "existing" is set.`;
     throw lostDisk(finding, address);
   }
   if (existsSync(join(directory, IDENTITY_FILE)))
@@ -95,7 +99,7 @@ async function firstIdentity(settings: Settings, admit: Join): Promise<Identity>
 function checkOwner(stored: Identity, settings: Settings): void {
   const { directory, address, founders } = settings;
   if (stored.address !== address) {
-    const fix = "Check the options, or use an empty directory for a new node.";
+    const fix = "Check the options, or choose another directory for a new node.";
     throw wrong(directory, `belongs to the node ${stored.address}, not ${address}. ${fix}`);
   }
   checkVersion(stored.cluster, CLUSTER_VERSION);
@@ -105,7 +109,11 @@ function checkOwner(stored: Identity, settings: Settings): void {
 }
 
 /** A directory without an identity is new, or was written by another host of `openStorage`. */
-function claim({ storage, identity }: OpenDirectory, { directory, migration }: Settings): void {
+function checkUnclaimed(
+  storage: FileStorage,
+  identity: Identity,
+  { directory, migration }: Settings,
+): void {
   if (!isEmpty(storage) && migration === undefined) throw unclaimedLog(directory);
   const { confState } = storage.snapshot().metadata;
   const { founders } = identity;
@@ -113,15 +121,13 @@ function claim({ storage, identity }: OpenDirectory, { directory, migration }: S
     const counts = `has the voters ${confState.voters.join(", ")}, but the number of founders is ${founders.length}`;
     throw wrong(directory, `${counts}. Check the directory and the founders.`);
   }
-  // Without this, a crash during the start would leave a log that belongs to nobody.
-  if (isEmpty(storage)) writeIdentity(directory, identity);
 }
 
 const wrong = (directory: string, problem: string): ReplicationError =>
   new ReplicationError("WRONG_DIRECTORY", `The directory ${directory} ${problem}`);
 
 function unclaimedLog(directory: string): ReplicationError {
-  const fix = `If another program wrote it, pass the options "founders" and "migration". Otherwise, use an empty directory.`;
+  const fix = `If another program wrote it, pass the options "founders" and "migration". Otherwise, choose another directory.`;
   return wrong(directory, `has a Raft log, but no file ${MEMBER_FILE}. ${fix}`);
 }
 

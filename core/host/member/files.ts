@@ -1,16 +1,15 @@
 /** Operations on the files in a node's directory, which a start and a recovery share. */
-import { existsSync, rmSync, statSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf, ReplicationError } from "../../member/call.ts";
 import { Roster } from "../../member/roster.ts";
 import { DataDirectoryError } from "../storage/disk/dataDirectoryError.ts";
 import { lockDirectory } from "../storage/disk/directoryLock.ts";
-import { MARKS_FILE } from "../storage/disk/marksFile.ts";
+import { MARKS_FILE, newStartId } from "../storage/disk/marksFile.ts";
 import { UnusableStorageError } from "../storage/diskStorage.ts";
-import type { FileStorage } from "../storage/fileStorage.ts";
-import { openStorage } from "../storage/openStorage.ts";
+import { RaftDirectory } from "../storage/raftDirectory.ts";
 import { REJECTIONS_FILE } from "../storage/storedMembership.ts";
-import { hasLog, logFiles, lostDisk, MEMBER_FILE } from "./identity.ts";
+import { logFiles, lostDisk, MEMBER_FILE } from "./identity.ts";
 import type { Identity } from "./identity.ts";
 
 /** A complete copy of the recovered directory, which replaces the files beside it. */
@@ -38,18 +37,22 @@ export async function whileLocked(directory: string, work: () => unknown): Promi
   }
 }
 
-export async function storageOf(
+export async function raftDirectoryOf(
   directory: string,
   { id, address, founders }: Pick<Identity, "id" | "address" | "founders">,
   trailingEntries: number = 0,
-): Promise<FileStorage> {
+): Promise<RaftDirectory> {
   const initialVoters = Roster.of(founders).confState.voters;
   try {
-    return await openStorage(directory, { id, initialVoters, trailingEntries });
+    return await RaftDirectory.open(
+      directory,
+      { id, initialVoters, trailingEntries },
+      newStartId(),
+    );
   } catch (error) {
     if (!(error instanceof UnusableStorageError)) throw error;
     if (existsSync(join(directory, MEMBER_FILE))) throw lostDisk(error.message, address);
-    throw new ReplicationError("WRONG_DIRECTORY", `${error.message} Use an empty directory.`);
+    throw new ReplicationError("WRONG_DIRECTORY", `${error.message} Choose another directory.`);
   }
 }
 
@@ -61,22 +64,4 @@ export function directoryError(directory: string, cause: unknown): unknown {
   const fix = "Check the path, its permissions and the free space.";
   const message = `Cannot use the directory ${directory}: ${messageOf(cause)}. ${fix}`;
   return new ReplicationError("FAILED", message, { cause });
-}
-
-/** Returns a function that throws once the directory is deleted or replaced, which open files do not show. */
-export function watchDirectory(directory: string, address: string): () => void {
-  const inodeOf = (): number | undefined => statSync(directory, { throwIfNoEntry: false })?.ino;
-  const inode = inodeOf();
-  const isIntact = (): boolean => {
-    try {
-      statSync(join(directory, MEMBER_FILE));
-      return inodeOf() === inode && hasLog(directory);
-    } catch (error) {
-      // Another error, such as too many open files, is transient.
-      return !["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "");
-    }
-  };
-  return () => {
-    if (!isIntact()) throw lostDisk(`The files in ${directory} were deleted or replaced.`, address);
-  };
 }

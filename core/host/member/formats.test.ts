@@ -9,6 +9,7 @@ import { index, nodeId, term } from "../../base/ids.ts";
 import { NOTICES } from "../../member/packet.ts";
 import { ReplicatedState } from "../../member/replicatedState.ts";
 import { encodeRequest } from "../../member/request.ts";
+import { DiskMarks } from "../../broker/identity/diskMarks.ts";
 import { Roster } from "../../member/roster.ts";
 import { confStateOf } from "../../raft/index.ts";
 import { message } from "../../raft/message.ts";
@@ -112,10 +113,13 @@ test("member.json 2", () => {
 });
 
 test("protocol 2: the handshake, the notices and a message", () => {
-  const { introduction } = new Acquaintances("", IDENTITY, () => Roster.of(["a:1", "b:1"]));
+  const marks = new DiskMarks([], { node: IDENTITY.id, generation: 0, lastSequence: 5 }, 7);
+  const opened = { identity: IDENTITY, files: { marks } } as never;
+  const { introduction } = new Acquaintances("", opened, () => Roster.of(["a:1", "b:1"]));
   expect(JSON.stringify(introduction)).toMatchInlineSnapshot(
-    `"{"version":2,"oldestVersion":2,"clusterVersion":2,"address":"b:1","identity":{"id":2,"address":"b:1","founders":["a:1"],"cluster":{"id":"C","version":2},"start":9,"disks":{"1":"A","2":"B"},"contact":"a:1","formerDisks":["F"]},"isStarting":true,"members":[1,2],"voters":[1,2]}"`,
+    `"{"version":2,"oldestVersion":2,"clusterVersion":2,"address":"b:1","identity":{"id":2,"address":"b:1","founders":["a:1"],"cluster":{"id":"C","version":2},"start":9,"disks":{"1":"A","2":"B"},"contact":"a:1","formerDisks":["F"]},"isStarting":true,"members":[1,2],"voters":[1,2],"marks":[{"node":2,"generation":0,"sequence":5,"starts":[{"id":7,"afterSequence":5}]}],"roster":{"seats":[{"id":1,"address":"a:1","role":"voter","isLeaving":false,"since":0},{"id":2,"address":"b:1","role":"voter","isLeaving":false,"since":0}],"nextId":3}}"`,
   );
+  expect(hex(encodePacket({ synced: 5 }))).toBe("534014000000000000");
   expect(NOTICES.map((notice) => `${notice} ${hex(encodePacket(notice))}`)).toMatchInlineSnapshot(`
     [
       "probe 00",

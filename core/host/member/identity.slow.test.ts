@@ -278,9 +278,11 @@ describe("a refused start", () => {
     const old = await cluster();
     await old[2].propose(0);
     await Promise.all(old.map((node) => node.stop()));
-    await Promise.all(
-      [A, B].map((address) => start(address, { directory: pathOf(`new${address.slice(-5)}`) })),
+    const others = await Promise.all(
+      FOUNDERS.map((address) => start(address, { directory: pathOf(`new${address.slice(-5)}`) })),
     );
+    await Promise.all(others.map((node) => node.list()));
+    await others[2]!.stop();
     const before = readdirSync(directoryOf(C));
     await expect(start(C, { snapshotEntries: 1 })).rejects.toMatchObject({
       code: "WRONG_DIRECTORY",

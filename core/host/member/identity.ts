@@ -122,6 +122,6 @@ export function lostDisk(
   const recover = "stop the other nodes, call recover() on the most recent directory or a backup";
   const either = `${remove} or, if the others have no majority, ${recover}`;
   const step = hasMajority === undefined ? either : hasMajority ? remove : recover;
-  const fix = `If the disk is lost, ${step}, and then start ${address} with an empty directory and the option "join".`;
+  const fix = `Start the node with its latest directory, and check that its volume is mounted. If that is lost, ${step}, and then start ${address} with a new directory and the option "join".`;
   return new ReplicationError("LOST_DISK", `${finding} ${fix}`, { cause: new Error(finding) });
 }

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { InvariantError } from "../../base/assert.ts";
 import { NO_TERM } from "../../base/ids.ts";
-import type { NodeId } from "../../base/ids.ts";
+import type { Index, NodeId } from "../../base/ids.ts";
 import { Call, messageOf, ReplicationError } from "../../member/call.ts";
 import type { Subject } from "../../member/call.ts";
 import { Calls } from "../../member/calls.ts";
@@ -11,6 +11,7 @@ import { Member } from "../../member/member.ts";
 import type { StateMachine } from "../../member/replicatedState.ts";
 import { silenceLimitMs } from "../broker/net/signsOfLife.ts";
 import { TIMER_MAX_MS } from "../cluster/arguments.ts";
+import { WATCH_INTERVAL_MS } from "../storage/disk/directoryWatch.ts";
 import { newDiskId } from "../storage/disk/identity.ts";
 import { abortWith } from "./abortable.ts";
 import { Acquaintances } from "./acquaintances.ts";
@@ -19,7 +20,8 @@ import { CODEC } from "./codec.ts";
 import type { Connections } from "./connections.ts";
 import { discard, isUnused } from "./directory.ts";
 import type { OpenDirectory } from "./directory.ts";
-import { watchDirectory } from "./files.ts";
+import { directoryError } from "./files.ts";
+import { lostDisk } from "./identity.ts";
 import { ADMISSION_ELECTION_TIMEOUTS } from "./joining.ts";
 import type { Settings } from "./options.ts";
 import { Transport } from "./transport.ts";
@@ -29,14 +31,15 @@ const ELECTION_TICKS = 10;
 /** The user's code gets this part of a tick at a time, because a write needs several turns of the event loop. */
 const SLICE_TICKS = 0.1;
 const TIMEOUT_MS = 10_000;
-const DIRECTORY_CHECK_MS = 1_000;
+/** Founders rarely start at the same instant, so a shorter wait gets no warning. */
+const QUIET_WAIT_TICKS = 3 * ELECTION_TICKS;
 /** A node that stops for one of these reasons before it has used its directory leaves that empty. */
 const REFUSALS: readonly string[] = ["WRONG_DIRECTORY", "LOST_DISK", "INCOMPATIBLE_RELEASE"];
 
 /** Gives a `Member` its clock, disk and network, and turns its calls into promises. */
 export class MemberHost {
   readonly #settings: Settings;
-  readonly #storage: OpenDirectory["storage"];
+  readonly #directory: OpenDirectory;
   readonly #member: Member;
   readonly #calls: Calls;
   readonly #transport: Transport;
@@ -44,7 +47,13 @@ export class MemberHost {
   readonly #callbacks: Callbacks;
   readonly #tickMs: number;
   readonly #timers: NodeJS.Timeout[] = [];
-  #checkDirectory = (): void => {};
+  /** The writes with which the node begins to use its directory; null while it may not. */
+  #beginning: Promise<void> | null = null;
+  /** Until then, `start` reports a failure. */
+  #hasResolved = false;
+  #ticksWaited = 0;
+  /** The commit index at the start. */
+  readonly #firstCommit: Index;
   #sliceEndMs = 0;
   #isScheduled = false;
   #stopped: { readonly reason: ReplicationError; readonly closed: Promise<void> } | null = null;
@@ -53,12 +62,16 @@ export class MemberHost {
     machine: StateMachine,
     settings: Settings,
     connections: Connections,
-    { storage, identity }: OpenDirectory,
+    opened: OpenDirectory,
   ) {
+    const {
+      identity,
+      files: { storage },
+    } = opened;
     const { directory, snapshotEntries, migration, electionTimeoutMs } = settings;
     const tickMs = electionTimeoutMs / ELECTION_TICKS;
     this.#settings = settings;
-    this.#storage = storage;
+    this.#directory = opened;
     this.#tickMs = tickMs;
     this.#callbacks = new Callbacks(settings);
     const cluster = { clusterId: identity.cluster?.id ?? newDiskId(), version: CLUSTER_VERSION };
@@ -72,7 +85,11 @@ export class MemberHost {
           const patience = sleep(tickMs, undefined, { ref: false });
           this.#after(Promise.race([this.#transport.flush(), patience]), () => member.flushed());
         },
-        save: (ready) => this.#after(storage.save(ready), () => member.saved()),
+        save: (ready) => {
+          // Until the start has succeeded, a Ready has only what came from the disk.
+          const saved = this.#acquaintances.isStarting ? Promise.resolve() : storage.save(ready);
+          this.#after(saved, () => member.saved());
+        },
         saveSnapshot: (...snapshot) =>
           this.#after(storage.saveSnapshot(...snapshot), () => member.snapshotSaved()),
         leaderChanged: (leader) => {
@@ -90,10 +107,11 @@ export class MemberHost {
       },
     );
     this.#member = member;
+    this.#firstCommit = member.node.commit;
     this.#calls = new Calls(member, settings.commandBytesMax);
     const roster = (): Member["state"]["roster"] => member.state.roster;
     const timeoutMs = ADMISSION_ELECTION_TIMEOUTS * electionTimeoutMs;
-    this.#acquaintances = new Acquaintances(directory, identity, roster);
+    this.#acquaintances = new Acquaintances(directory, opened, roster);
     this.#transport = new Transport(connections, this.#acquaintances, {
       silenceLimitMs: silenceLimitMs(electionTimeoutMs),
       roster,
@@ -107,7 +125,10 @@ export class MemberHost {
     });
   }
 
-  /** Applies the stored log, and meets the members that are up. Rejects if either stops the node. */
+  /**
+   * Applies the stored log, and meets the members that are up. Rejects if either stops the node. It does not wait
+   * for a confirmation, because a program may start its nodes one after another.
+   */
   async start(): Promise<void> {
     const { join, electionTimeoutMs } = this.#settings;
     const { node, state } = this.#member;
@@ -115,10 +136,17 @@ export class MemberHost {
     while (this.#stopped === null && state.applied < node.commit) await nextTurn();
     if (this.#stopped === null)
       await this.#transport.greet(join, electionTimeoutMs).catch((error) => this.#fail(error));
-    this.#step(() => this.#run());
-    if (this.#stopped === null) return;
-    await this.#stopped.closed.catch(() => {});
-    throw this.#stopped.reason;
+    this.#guard(() => this.#beginIfConfirmed());
+    await this.#beginning;
+    if (this.#stopped !== null) {
+      await this.#stopped.closed.catch(() => {});
+      throw this.#stopped.reason;
+    }
+    this.#hasResolved = true;
+    this.#timers.push(
+      setInterval(() => this.#step(() => this.#tick()), this.#tickMs),
+      setInterval(() => this.#guard(() => this.#checkDirectory()), WATCH_INTERVAL_MS),
+    );
   }
 
   call<Result>(
@@ -133,7 +161,10 @@ export class MemberHost {
       if (call.isOver) return;
       const timer = setTimeout(
         () => {
-          const sentences = [this.#calls.obstacle, ...this.#transport.problems];
+          const sentences = [
+            this.#waitingReason ?? this.#calls.obstacle,
+            ...this.#transport.problems,
+          ];
           const message = [`Timed out after ${timeoutMs} ms.`, ...sentences]
             .filter(Boolean)
             .join(" ");
@@ -186,18 +217,36 @@ export class MemberHost {
     return this.#transport.addressOf(id) ?? null;
   }
 
-  #run(): void {
-    const { directory, address } = this.#settings;
+  get #waitingReason(): string | null {
+    if (this.#beginning !== null) return null;
+    return this.#acquaintances.confirmation?.describe(this.#settings.directory) ?? null;
+  }
+
+  #beginIfConfirmed(): void {
+    if (this.#beginning !== null || this.#acquaintances.confirmation?.isComplete === false) return;
+    this.#checkDirectory();
+    const { files } = this.#directory;
+    const { isCopy } = files;
+    this.#beginning = files.begin().then(
+      () => this.#step(() => this.#run(isCopy)),
+      (error: unknown) => this.#fail(directoryError(this.#settings.directory, error)),
+    );
+  }
+
+  #run(wasCopy: boolean): void {
     const { node, state } = this.#member;
+    this.#checkDirectory();
     this.#acquaintances.started();
     this.#transport.connectAll();
-    // A new directory may replace a lost one, so it leaves the members that it does not know time to connect.
-    if (state.roster.seats.length === 1 && node.term > NO_TERM) node.campaign();
-    this.#checkDirectory = watchDirectory(directory, address);
-    this.#timers.push(
-      setInterval(() => this.#tick(), this.#tickMs),
-      setInterval(() => this.#guard(this.#checkDirectory), DIRECTORY_CHECK_MS),
-    );
+    // A new or copied directory may replace a later one, so it leaves the members that it does not know time to connect.
+    if (state.roster.seats.length === 1 && node.term > NO_TERM && !wasCopy) node.campaign();
+  }
+
+  #checkDirectory(): void {
+    const { directory, address } = this.#settings;
+    const { isAsLeft, isClaimed } = this.#directory;
+    if (isAsLeft(isClaimed || !this.#acquaintances.isStarting)) return;
+    throw lostDisk(`The files in ${directory} were deleted or replaced.`, address);
   }
 
   #health(): ClusterHealth {
@@ -214,25 +263,28 @@ export class MemberHost {
   }
 
   async #closeDirectory({ code }: ReplicationError): Promise<void> {
-    const storage = this.#storage;
+    const { storage } = this.#directory.files;
+    await this.#beginning;
     await storage.close();
     const { identity } = this.#acquaintances;
-    if (REFUSALS.includes(code) && isUnused({ storage, identity }))
+    if (this.#beginning !== null && REFUSALS.includes(code) && isUnused(storage, identity))
       await discard(this.#settings.directory, identity);
   }
 
   #tick(): void {
-    this.#step(() => {
-      this.#member.tick();
-      this.#transport.connectAll();
-    });
+    this.#beginIfConfirmed();
+    if (!this.#acquaintances.isStarting) this.#member.tick();
+    this.#transport.connectAll();
+    if (this.#member.node.commit > this.#firstCommit) this.#directory.files.marks.accepted();
+    const reason = this.#waitingReason;
+    if (reason !== null && ++this.#ticksWaited === QUIET_WAIT_TICKS) process.emitWarning(reason);
   }
 
   #after(write: Promise<void>, done: () => void): void {
     write.then(
       () => this.#step(done),
       (error: unknown) => {
-        this.#guard(this.#checkDirectory);
+        this.#guard(() => this.#checkDirectory());
         this.#fail(error);
       },
     );
@@ -275,8 +327,7 @@ export class MemberHost {
     if (this.#stopped !== null) return;
     const reason = reasonOf(error);
     const { onStop = (each: Error) => process.emitWarning(each) } = this.#settings;
-    const { isStarting } = this.#acquaintances;
-    const report = isStarting ? () => {} : () => void setImmediate(onStop, reason);
+    const report = this.#hasResolved ? () => void setImmediate(onStop, reason) : () => {};
     this.stop(reason).then(report, report);
   }
 }
@@ -285,7 +336,7 @@ function reasonOf(cause: unknown): ReplicationError {
   if (cause instanceof ReplicationError) return cause;
   const fix =
     cause instanceof InvariantError
-      ? ' If its directory was restored from a backup, remove the member, and start it with an empty directory and the option "join".'
+      ? ' If its directory was restored from a backup, remove the member, and start it with a new directory and the option "join".'
       : "";
   return new ReplicationError("FAILED", `The node has stopped: ${messageOf(cause)}.${fix}`, {
     cause,

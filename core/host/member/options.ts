@@ -61,7 +61,7 @@ function withDefaults(options: ReplicateOptions): Settings {
       join: ADDRESS,
       existing: boolean,
       endpoints: OBJECT,
-      tls: OBJECT,
+      tls: custom((tls) => tls === false || Object(tls) === tls, "an object or false"),
       onLeaderChange: FUNCTION,
       onLeadership: FUNCTION,
       onStop: FUNCTION,
@@ -72,7 +72,7 @@ function withDefaults(options: ReplicateOptions): Settings {
     },
   });
   const { tls, migration } = options;
-  if (tls !== undefined)
+  if (tls !== undefined && tls !== false)
     checkFields(`${WHERE} option tls`, tls, { required: { keystore: PATH, truststore: PATH } });
   if (migration !== undefined) {
     const required = { command: FUNCTION, state: FUNCTION };

@@ -1,11 +1,14 @@
 /** What nodes send each other. A later release may add fields and notices, which earlier ones skip. */
 import type { NodeId } from "../../base/ids.ts";
+import type { DiskMark } from "../../broker/index.ts";
 import type { Failure } from "../../member/call.ts";
 import { CLUSTER_VERSION } from "../../member/cluster.ts";
 import { NOTICES } from "../../member/packet.ts";
 import type { Packet } from "../../member/packet.ts";
+import type { SavedRoster } from "../../member/roster.ts";
 import { decodeMessage, encodeMessage } from "../../raft/index.ts";
 import type { MessageDecodeError } from "../../raft/index.ts";
+import { isIdentity } from "./identity.ts";
 import type { Identity } from "./identity.ts";
 
 /** The versions that a release supports. Every handshake and response starts with them. */
@@ -29,6 +32,15 @@ export interface Introduction extends Release {
   /** Both are empty while its roster is older than its own addition. */
   readonly members: readonly NodeId[];
   readonly voters: readonly NodeId[];
+  /** For a node whose own roster may be outdated. Omitted by release 0.8.0, and while `members` is empty. */
+  readonly roster?: SavedRoster;
+  /** Release 0.8.0 omits them, and cannot read a `Synced`. */
+  readonly marks?: readonly DiskMark[];
+}
+
+/** Raises the mark that the sender has reported for its own disk. */
+export interface Synced {
+  readonly synced: number;
 }
 
 /** The first frame of a connection, in JSON. A joining node sends only its release and address. */
@@ -73,10 +85,39 @@ export function failureIn(response: unknown): Failure | null {
   return message === null ? failure : { code: "INCOMPATIBLE_RELEASE", message };
 }
 
+/** The first byte of a `Synced`, with which no Raft message starts. Its sequence follows as a double. */
+const SYNCED = 0x53;
+const SYNCED_BYTES = 9;
+
 /** A notice is one byte, its position in `NOTICES`. */
-export const encodePacket = (packet: Packet): Uint8Array =>
-  typeof packet === "string" ? Uint8Array.of(NOTICES.indexOf(packet)) : encodeMessage(packet);
+export function encodePacket(packet: Packet | Synced): Uint8Array {
+  if (typeof packet === "string") return Uint8Array.of(NOTICES.indexOf(packet));
+  if (!("synced" in packet)) return encodeMessage(packet);
+  const bytes = Buffer.allocUnsafe(SYNCED_BYTES).fill(SYNCED);
+  bytes.writeDoubleBE(packet.synced, 1);
+  return bytes;
+}
 
 /** Returns null for a ping, which is empty, and for a notice of a later release. */
-export const decodePacket = (payload: Uint8Array): Packet | MessageDecodeError | null =>
-  payload.length > 1 ? decodeMessage(payload) : (NOTICES[payload[0] ?? -1] ?? null);
+export function decodePacket(payload: Uint8Array): Packet | Synced | MessageDecodeError | null {
+  if (payload.length <= 1) return NOTICES[payload[0] ?? -1] ?? null;
+  if (payload[0] !== SYNCED || payload.length !== SYNCED_BYTES) return decodeMessage(payload);
+  return { synced: new DataView(payload.buffer, payload.byteOffset).getFloat64(1) };
+}
+
+export function isIntroduction(value: unknown): value is Introduction {
+  const { address, identity, clusterVersion, members, voters } = Object(value) as Introduction;
+  const { roster = { nextId: 0, seats: [] }, marks = [] } = Object(value) as Introduction;
+  const isComplete =
+    [clusterVersion, roster?.nextId].every(Number.isSafeInteger) &&
+    [members, voters, marks, roster.seats].every(Array.isArray) &&
+    roster.seats.every((seat) => typeof seat?.address === "string");
+  return isComplete && marks.every(isMark) && isIdentity(identity) && identity.address === address;
+}
+
+function isMark(value: unknown): boolean {
+  const { node, generation, sequence, starts = [] } = Object(value) as DiskMark;
+  if (!Array.isArray(starts)) return false;
+  const numbers = starts.flatMap((start) => [start?.id, start?.afterSequence]);
+  return [node, generation, sequence, ...numbers].every(Number.isSafeInteger);
+}

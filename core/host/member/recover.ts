@@ -19,9 +19,9 @@ import {
   directoryError,
   isRecovering,
   nodeFiles,
+  raftDirectoryOf,
   RECOVERED_FOLDER,
   removeNodeFiles,
-  storageOf,
   whileLocked,
 } from "./files.ts";
 import { MEMBER_FILE, readIdentity, writeIdentity } from "./identity.ts";
@@ -46,7 +46,7 @@ export async function recover(options: RecoverOptions): Promise<Recovery> {
       throw new ReplicationError("WRONG_DIRECTORY", message);
     }
     checkVersion(former.cluster, CLUSTER_VERSION);
-    const storage = await storageOf(directory, former);
+    const { storage } = await raftDirectoryOf(directory, former);
     const recovery = await prepare(directory, storage, former, address ?? former.address).finally(
       () => storage.close(),
     );
@@ -85,8 +85,13 @@ async function prepare(
   };
   const folder = join(directory, RECOVERED_FOLDER);
   rmSync(folder, { recursive: true, force: true });
-  const copy = await storageOf(folder, identity);
-  await copy.save(readyOf(log, term)).finally(() => copy.close());
+  const copy = await raftDirectoryOf(folder, identity);
+  try {
+    await copy.begin();
+    await copy.storage.save(readyOf(log, term));
+  } finally {
+    await copy.storage.close();
+  }
   writeIdentity(folder, identity);
 
   const lastTerm = (log.entries.at(-1) ?? log.snapshot.metadata).term;

@@ -404,13 +404,17 @@ describe("connections", () => {
     expect(await (await startAt(C, A))[1]!.list()).toEqual(["kept"]);
   });
 
-  test("an address that others may reach causes a warning without TLS", async () => {
+  test("an address that others may reach needs TLS, or an explicit waiver", async () => {
     const { lookup } = dns;
     vi.spyOn(dns, "lookup").mockImplementation(((_: string, ...rest: [never, never]) =>
       lookup("127.0.0.1", ...rest)) as never);
     const address = `node.test:${testPort("member")}`;
-    await start(address, { founders: [address] });
-    expect(warnings).toEqual([expect.stringContaining(`Anyone who can reach ${address}`)]);
+    await expect(start(address, { founders: [address] })).rejects.toMatchObject({
+      code: "INVALID_OPTION",
+      message: expect.stringContaining(`anyone who can reach ${address}`),
+    });
+    await start(address, { founders: [address], tls: false });
+    expect(warnings).toEqual([]);
   });
 
   test("an endpoint that leads to the wrong member is named in a warning", async () => {

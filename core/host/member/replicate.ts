@@ -16,7 +16,7 @@ const usedMachines = new WeakSet<object>();
 /**
  * Starts one node of a cluster that replicates a state machine with Raft. `machine` must be in its initial state,
  * because the node restores it from the directory. Resolves once the node is running, which may be before the
- * cluster has a leader; calls wait for one.
+ * cluster has a leader, or before the other voters have confirmed an empty or copied directory; calls wait for both.
  *
  * Rejects with a `TypeError` for an invalid argument, and otherwise with a `ReplicationError`. Both have a `code`.
  */
@@ -44,7 +44,7 @@ export async function replicate<Command, Result, State>(
     host = new MemberHost(machine, settings, connections, directory);
   } catch (error) {
     if (directory === undefined) usedMachines.delete(machine);
-    await Promise.all([connections?.close(), directory?.storage.close()]);
+    await Promise.all([connections?.close(), directory?.files.storage.close()]);
     throw error;
   }
   await host.start();

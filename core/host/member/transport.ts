@@ -12,11 +12,18 @@ import { acknowledge } from "../broker/net/signsOfLife.ts";
 import type { Acquaintances } from "./acquaintances.ts";
 import { mistakeBehind, NO_RESPONSE } from "./connections.ts";
 import type { Connections, Reader } from "./connections.ts";
-import { isIdentity, relationOf } from "./identity.ts";
+import { relationOf } from "./identity.ts";
 import type { Identity } from "./identity.ts";
 import { admit } from "./joining.ts";
-import { decodePacket, encodePacket, failureIn, refusal, releaseProblem } from "./protocol.ts";
-import type { Admission, Hello, Introduction, Refusal } from "./protocol.ts";
+import {
+  decodePacket,
+  encodePacket,
+  failureIn,
+  isIntroduction,
+  refusal,
+  releaseProblem,
+} from "./protocol.ts";
+import type { Admission, Hello, Introduction, Refusal, Synced } from "./protocol.ts";
 import { snapshotReader, SnapshotSender } from "./snapshotStream.ts";
 
 /** The node that a transport serves. */
@@ -35,13 +42,14 @@ export interface TransportHost {
 
 /** A node that is killed also closes a connection without a response, but not this many in a row. */
 const FAILURES_BEFORE_WARNING = 3;
+const STILL_STARTING = "it is still starting, and may be waiting for other members";
 
 /** Carries packets between the members, on one connection for each direction. */
 export class Transport {
   readonly #connections: Connections;
   readonly #acquaintances: Acquaintances;
   readonly #host: TransportHost;
-  readonly #links: Links<Packet>;
+  readonly #links: Links<Packet | Synced>;
   readonly #snapshots: SnapshotSender;
   /** The incoming connection that has delivered each peer's latest packet. */
   readonly #incoming = new Map<NodeId, Socket>();
@@ -49,6 +57,10 @@ export class Transport {
   readonly #met = new Map<Socket, Introduction>();
   /** Why the latest handshakes with a member failed, and how many did. */
   readonly #problems = new Map<number, { readonly text: string; readonly count: number }>();
+  /** The last sync that each peer was told of. A peer of release 0.8.0 is not listed. */
+  readonly #told = new Map<number, number>();
+  /** The peers that have responded, but had not finished their start. */
+  readonly #starting = new Set<number>();
 
   constructor(connections: Connections, acquaintances: Acquaintances, host: TransportHost) {
     this.#connections = connections;
@@ -87,6 +99,7 @@ export class Transport {
 
   send(to: NodeId, packet: Packet): void {
     if (this.#acquaintances.isStarting) return;
+    this.#announceSync(to);
     if (typeof packet === "string" || packet.snapshot === null) this.#links.send(to, packet);
     else this.#snapshots.send(packet, packet.snapshot);
   }
@@ -95,9 +108,13 @@ export class Transport {
     return this.#links.flush();
   }
 
-  /** Followers send each other nothing, but each must know the others' directories to notice a lost one. */
+  /** Followers send each other no packets, but each must know the others' directories to notice a lost or outdated one. */
   connectAll(): void {
-    if (this.#acquaintances.isSeated) for (const { id } of this.#peers) this.#links.open(id);
+    if (!this.#acquaintances.isSeated) return;
+    for (const { id } of this.#peers) {
+      this.#links.open(id);
+      if (!this.#acquaintances.isStarting) this.#announceSync(id);
+    }
   }
 
   /** Checks the open connections again, after this node has learned its cluster's ID or a new version. */
@@ -133,6 +150,14 @@ export class Transport {
     return this.#host.roster().seats.filter(({ id }) => id !== this.#acquaintances.identity.id);
   }
 
+  /** Precedes every packet, so that whoever has a vote or an acknowledgment also knows of its write. */
+  #announceSync(to: number): void {
+    const { synced } = this.#acquaintances;
+    if ((this.#told.get(to) ?? synced) >= synced) return;
+    this.#told.set(to, synced);
+    this.#links.send(to, { synced });
+  }
+
   #connect(
     peer: number,
     address: string,
@@ -148,13 +173,22 @@ export class Transport {
       else this.#noteProblem(peer, address, problem);
       const other = response as Introduction;
       // A removed member's address may belong to a new one.
-      if (problem !== null || other.identity.id !== peer || other.isStarting)
+      if (problem !== null || other.identity.id !== peer) return (socket.destroy(), null);
+      if (hello.isStarting || other.isStarting) {
+        this.#starting.add(peer);
         return (socket.destroy(), null);
+      }
+      this.#starting.delete(peer);
       this.#remember(socket, other);
-      return accepted();
+      if (other.marks === undefined) this.#told.delete(peer);
+      else this.#told.set(peer, 0);
+      const reader = accepted();
+      this.#announceSync(peer);
+      return reader;
     });
     return socket.on("close", () => {
       if (hasResponded) return;
+      this.#starting.delete(peer);
       const mistake = mistakeBehind(socket);
       if (mistake === null) this.#problems.delete(peer);
       else this.#noteProblem(peer, address, mistake);
@@ -180,7 +214,9 @@ export class Transport {
   /** A mistake has its own, more specific text, and a removed member is not missed. */
   #describe({ peer, address, reason }: Outage): string[] {
     const isMissed = !this.#problems.has(peer) && this.#peers.some(({ id }) => id === peer);
-    return isMissed ? [cannotConnect(address, reason)] : [];
+    if (!isMissed) return [];
+    if (!this.#starting.has(peer)) return [cannotConnect(address, reason)];
+    return this.#acquaintances.isStarting ? [] : [cannotConnect(address, STILL_STARTING)];
   }
 
   #accept(hello: Hello, socket: Socket): Reader | null {
@@ -225,8 +261,9 @@ export class Transport {
     return snapshotReader(socket, snapshotBytes, (it) => this.#deliver(identity, it, socket));
   }
 
-  #packetReader({ identity: from, clusterVersion }: Introduction, socket: Socket): Reader {
+  #packetReader({ identity: from, clusterVersion, marks }: Introduction, socket: Socket): Reader {
     const { id } = from;
+    const mark = marks?.find(({ node }) => node === id);
     socket.setTimeout(0).on("close", () => {
       if (this.#incoming.get(id) !== socket) return;
       this.#incoming.delete(id);
@@ -236,6 +273,11 @@ export class Transport {
       const packet = decodePacket(payload);
       if (packet === null) return;
       if (typeof packet === "object" && "error" in packet) return void socket.destroy();
+      if (typeof packet === "object" && "synced" in packet) {
+        if (mark === undefined || !Number.isSafeInteger(packet.synced)) socket.destroy();
+        else this.#acquaintances.peerSynced(mark, packet.synced);
+        return;
+      }
       if (this.#incoming.get(id) !== socket) {
         // The earlier connection has ended for the sender, even if it never closes here.
         this.#host.disconnected(id);
@@ -282,9 +324,3 @@ export class Transport {
 
 const cannotConnect = (address: string, reason: string): string =>
   `Cannot connect to the member ${address}: ${messageOf(reason)}.`;
-
-function isIntroduction(value: unknown): value is Introduction {
-  const { address, identity, clusterVersion, members, voters } = Object(value) as Introduction;
-  const isComplete = Number.isSafeInteger(clusterVersion) && [members, voters].every(Array.isArray);
-  return isComplete && isIdentity(identity) && identity.address === address;
-}

@@ -10,13 +10,13 @@ export interface ReplicateOptions<Command = unknown, State = unknown> {
   readonly directory: string;
   /** The node listens on this address, and the others connect to it. It is fixed at the first start. */
   readonly address: Address;
-  /** The members with which the cluster was created, in the same order on every node and at every start. */
+  /** The members with which the cluster was created, in the same order on every node and at every start. The first start waits for all of them. */
   readonly founders?: readonly Address[] | undefined;
   /** Any running member. At its first start, the node asks that member to add it. Later, that member may be gone. */
   readonly join?: Address | undefined;
   /**
-   * States that this node and its cluster already exist, so an empty directory is rejected instead of founding or
-   * joining one. Pass it at every start but the first.
+   * States that this node and its cluster already exist, so an empty directory is rejected instead of waiting
+   * for the other founders, or joining.
    */
   readonly existing?: boolean | undefined;
   /**
@@ -24,8 +24,11 @@ export interface ReplicateOptions<Command = unknown, State = unknown> {
    * The entry for its own address is where it listens, such as `"0.0.0.0:7001"`. Unlike addresses, these may change.
    */
   readonly endpoints?: Readonly<Record<string, Address>> | undefined;
-  /** Encrypts the connections, and admits only nodes whose certificate is valid for their address. */
-  readonly tls?: TlsOptions | undefined;
+  /**
+   * Encrypts the connections, and admits only nodes whose certificate is valid for their address. A node that listens
+   * beyond loopback needs it, or `false`, with which anyone who can connect can read and change the state.
+   */
+  readonly tls?: TlsOptions | false | undefined;
   /** Receives the leader's address whenever it changes, or null when this node knows no leader or has stopped. */
   readonly onLeaderChange?: ((leader: string | null) => void) | undefined;
   /** Called once for each term in which this node leads, when it has applied all commands of earlier terms. */

@@ -1,5 +1,5 @@
-import { randomInt } from "node:crypto";
 import { DiskMarks } from "../../broker/identity/diskMarks.ts";
+import { needsConfirmation } from "../../broker/identity/unconfirmedDisk.ts";
 import type { BrokerConfig, DiskMark } from "../../broker/index.ts";
 import { recover } from "../../broker/storage/recover.ts";
 import type { DiskCompletion, DiskOperation, WalStart } from "../../wal/index.ts";
@@ -10,7 +10,7 @@ import { DataDirectoryError } from "./disk/dataDirectoryError.ts";
 import type { Advice } from "./disk/dataDirectoryError.ts";
 import { FileDisk } from "./disk/fileDisk.ts";
 import type { FileSystem } from "./disk/fileDisk.ts";
-import { MarksFile } from "./disk/marksFile.ts";
+import { MarksFile, newStartId } from "./disk/marksFile.ts";
 import { recoverInSlices } from "./disk/recoverInSlices.ts";
 import { recoveryProblem } from "./disk/recoveryProblem.ts";
 
@@ -77,27 +77,40 @@ export class BrokerDirectory implements BrokerStorage {
       peers: claim.voters.length === 0 ? [] : voters,
       joinGeneration: generation,
       diskMarks: this.#marks,
+      awaitsFounders: true,
+      isDiskCopy: this.#marksFile.isCopy,
     };
     const { disk, image } = await FileDisk.open(directory.path, files);
     const recovery = await recoverInSlices(recover(config, image));
     const problem = recoveryProblem(directory.path, config, recovery, advice);
     if (problem !== null) throw new DataDirectoryError(problem);
-    await directory.save();
-    const start = recovery.ok && (await this.#saveStart(recovery.recovered.walStart));
     disk.onCompletion = onCompletion;
+    const start = recovery.ok && (await this.#start(config, recovery.recovered.walStart, disk));
     this.#disk = disk;
-    const { diskId } = directory;
-    return { config: { ...config, ...start, ...(diskId !== undefined && { diskId }) }, recovery };
+    return { config: { ...config, ...start }, recovery };
   }
 
-  /** If the start cannot be saved, the broker continues the previous one, so that it still starts on a full disk. */
-  async #saveStart(wal: WalStart): Promise<Pick<BrokerConfig, "startId">> {
-    const startId = randomInt(1, 2 ** 48);
-    const marks = new DiskMarks(wal.node, this.#marks);
-    marks.start(wal, startId);
-    if (!(await this.#marksFile.sync(marks.all))) return {};
-    this.#marks = marks.all;
-    return { startId };
+  /** A broker that must wait for the others leaves its directory as it is until its first operation. */
+  async #start(
+    config: BrokerConfig,
+    wal: WalStart,
+    disk: FileDisk,
+  ): Promise<Pick<BrokerConfig, "startId" | "diskId">> {
+    const { directory } = this;
+    const startId = newStartId();
+    const marks = new DiskMarks(this.#marks, wal, startId);
+    const begin = (all: readonly DiskMark[]): Promise<boolean> =>
+      directory.begin().then(() => this.#marksFile.begin(all));
+    if (needsConfirmation(config, marks.own)) {
+      this.#marks = marks.all;
+      disk.prepare = () => begin(this.#marks);
+      return { startId, diskId: directory.identity.diskId };
+    }
+    // If the start cannot be saved, the broker continues the previous one, so that it still starts on a full disk.
+    const isSaved = await begin(marks.all);
+    if (isSaved) this.#marks = marks.all;
+    const { diskId } = directory;
+    return { ...(isSaved && { startId }), ...(diskId !== undefined && { diskId }) };
   }
 
   submit(operation: DiskOperation): void {

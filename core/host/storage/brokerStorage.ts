@@ -16,7 +16,7 @@ export interface BrokerStorageOptions {
 /** A broker's configuration without the fields that its data directory provides. */
 export type HostedBrokerConfig = Omit<
   BrokerConfig,
-  "id" | "peers" | "joinGeneration" | "diskMarks" | "diskId" | "startId"
+  "id" | "peers" | "joinGeneration" | "diskMarks" | "diskId" | "startId" | "isDiskCopy"
 >;
 
 /** The first two arguments of `new Broker(config, recovery, nowUs)`, for one broker. */

@@ -44,19 +44,15 @@ class Machine {
     return resume;
   }
 
-  open(): Promise<FileStorage> {
+  async open(): Promise<FileStorage> {
     const { disk, mark } = this;
-    return DiskStorage.open(
+    const storage = DiskStorage.read(
       {
         name: "the test disk",
         image: disk.image(),
         // The mark is stored immediately, so a crash exposes one that runs ahead of the log.
-        get syncedSequence() {
-          return mark.sequence;
-        },
-        set syncedSequence(sequence) {
-          mark.sequence = sequence;
-        },
+        syncedSequence: mark.sequence,
+        synced: (sequence) => void (mark.sequence = sequence),
         warn: () => {},
         execute: async (operation, writer) => {
           await this.delay(writer);
@@ -70,6 +66,8 @@ class Machine {
       },
       OPTIONS,
     );
+    await storage.begin();
+    return storage;
   }
 }
 

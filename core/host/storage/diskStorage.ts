@@ -1,4 +1,4 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
 import type { Index, NodeId, Term } from "../../base/ids.ts";
 import { WalStorage } from "../../broker/storage/walStorage.ts";
@@ -13,7 +13,13 @@ import type {
 } from "../../raft/index.ts";
 import { snapshotProblem } from "../../raft/wellFormed.ts";
 import { SnapshotStore, WalWriter } from "../../wal/index.ts";
-import type { DiskCompletion, DiskImage, DiskOperation, WalRecord } from "../../wal/index.ts";
+import type {
+  DiskCompletion,
+  DiskImage,
+  DiskOperation,
+  WalRecord,
+  WalStart,
+} from "../../wal/index.ts";
 import type { FileStorage, StorageOptions } from "./fileStorage.ts";
 import { readyProblem } from "./readyProblem.ts";
 import { GROUP, recoverStorage } from "./recoverStorage.ts";
@@ -42,8 +48,10 @@ export interface StorageDisk {
   /** Identifies the disk in errors. */
   readonly name: string;
   readonly image: DiskImage;
-  /** The last record known to be synced. The disk stores it outside the log, and may do so late. */
-  syncedSequence: number;
+  /** The last record that was known to be synced when the disk was opened. */
+  readonly syncedSequence: number;
+  /** The disk stores this outside the log, and may do so late. */
+  synced(sequence: number): void;
   warn(message: string): void;
   execute(operation: DiskOperation, writer: Writer): Promise<DiskCompletion>;
   /** Replaces a small file atomically, and blocks until it is durable. */
@@ -56,7 +64,11 @@ export interface StorageDisk {
  * snapshot's file, then its marker in the log, and only then are older segments released.
  */
 export class DiskStorage implements FileStorage {
+  /** The log as it was found. */
+  readonly start: Pick<WalStart, "node" | "generation" | "lastSequence">;
   readonly #disk: StorageDisk;
+  /** The writes that precede all others; null once `begin` has been called. */
+  #prepare: (() => Promise<void>) | null;
   readonly #wal: WalWriter;
   readonly #snapshots: SnapshotStore;
   readonly #log: WalStorage;
@@ -82,20 +94,15 @@ export class DiskStorage implements FileStorage {
   #failure: Error | null = null;
   #closing: Promise<void> | null = null;
 
-  static async open(disk: StorageDisk, options: StorageOptions): Promise<DiskStorage> {
+  /** Only reads the disk. Call `begin` before the first write. */
+  static read(disk: StorageDisk, options: StorageOptions): DiskStorage {
     const recovered = recoverStorage(disk.image, options, disk.syncedSequence);
     if (typeof recovered === "string") {
       throw new UnusableStorageError(`Cannot open the storage in ${disk.name}. ${recovered}`);
     }
     if (recovered.warning !== null)
       disk.warn(`The log in ${disk.name} has an incomplete end. ${recovered.warning}`);
-    const storage = new DiskStorage(disk, recovered, options);
-    // Only a new disk and one of a release before 0.6.0 have neither file.
-    if (disk.syncedSequence === 0 && !disk.image.has(REJECTIONS_FILE))
-      storage.#saveRejections(unknownRejections(storage.#log));
-    if (recovered.snapshots.snapshots.length === 0) await storage.#initialize();
-    else await storage.#resume(recovered.unmarked);
-    return storage;
+    return new DiskStorage(disk, recovered, options);
   }
 
   private constructor(disk: StorageDisk, recovered: RecoveredStorage, options: StorageOptions) {
@@ -108,6 +115,16 @@ export class DiskStorage implements FileStorage {
       return records;
     };
     this.#disk = disk;
+    const { node, generation, lastSequence } = recovered.walStart;
+    this.start = { node, generation, lastSequence };
+    // Only a new disk and one of a release before 0.6.0 have neither file.
+    const lacksRejections = disk.syncedSequence === 0 && !disk.image.has(REJECTIONS_FILE);
+    const { unmarked, snapshots } = recovered;
+    const isNew = snapshots.snapshots.length === 0;
+    this.#prepare = async () => {
+      if (lacksRejections) this.#saveRejections(unknownRejections(this.#log));
+      await (isNew ? this.#initialize() : this.#resume(unmarked));
+    };
     this.#wal = new WalWriter(recovered.walStart, { segmentBytesMax, nextOperationId, carryOver });
     this.#snapshots = new SnapshotStore(recovered.snapshots, nextOperationId);
     this.#log = new WalStorage(GROUP, recovered.memory, recovered.unmarked, this.#wal);
@@ -115,6 +132,12 @@ export class DiskStorage implements FileStorage {
     this.#accepted = this.#log.snapshot();
     this.#trailingEntries = trailingEntries;
     this.#hardState = this.#log.initialState().hardState ?? NO_HARD_STATE;
+  }
+
+  async begin(): Promise<void> {
+    const prepare = required(this.#prepare, "a storage must begin only once");
+    this.#prepare = null;
+    await track(this.#saves, prepare());
   }
 
   /** The first record binds the disk to its node, and the snapshot at index 0 stores the initial voters. */
@@ -215,7 +238,7 @@ export class DiskStorage implements FileStorage {
 
   close(): Promise<void> {
     this.#closing ??= Promise.allSettled([...this.#saves, ...this.#snapshotSaves])
-      .then(() => (this.#failure === null ? this.#sync() : undefined))
+      .then(() => (this.#failure === null && this.#prepare === null ? this.#sync() : undefined))
       .finally(() => this.#disk.close());
     return this.#closing;
   }
@@ -316,7 +339,7 @@ export class DiskStorage implements FileStorage {
   async #flush(): Promise<void> {
     await this.#drain("log");
     this.#log.writeCompleted();
-    this.#disk.syncedSequence = this.#wal.durableSequence;
+    this.#disk.synced(this.#wal.durableSequence);
   }
 
   /** Executes all pending disk operations of one writer. */

@@ -2,20 +2,14 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { custom } from "../../base/field.ts";
 import type { AnyField } from "../../base/field.ts";
-import type { NodeId } from "../../base/ids.ts";
 import { isCount } from "../../raft/wellFormed.ts";
 import { checkFields, checkValue, PATH } from "../cluster/arguments.ts";
 import { BrokerDirectory } from "./brokerDirectory.ts";
 import type { BrokerStorage, BrokerStorageOptions } from "./brokerStorage.ts";
 import type { Advice } from "./disk/dataDirectoryError.ts";
-import { lockDirectory } from "./disk/directoryLock.ts";
-import { createDirectory, replaceFileSync } from "./disk/directorySync.ts";
-import { FileDisk } from "./disk/fileDisk.ts";
 import { IDENTITY_FILE } from "./disk/identity.ts";
-import { MarksFile, WRITE_INTERVAL_MS } from "./disk/marksFile.ts";
-import { DiskStorage } from "./diskStorage.ts";
-import type { StorageDisk } from "./diskStorage.ts";
 import type { FileStorage, StorageOptions } from "./fileStorage.ts";
+import { IN_USE_ADVICE, RaftDirectory } from "./raftDirectory.ts";
 
 /**
  * Opens a node's storage, creating the directory if necessary. Restore the state machine from `snapshot()`;
@@ -37,11 +31,12 @@ export async function openStorage(
   if (existsSync(join(directory, IDENTITY_FILE))) {
     throw new Error(`${directory} is a broker's data directory. Choose another directory.`);
   }
-  const disk = await openDisk(directory, options.id);
+  const opened = await RaftDirectory.open(directory, options);
   try {
-    return await DiskStorage.open(disk, options);
+    await opened.begin();
+    return opened.storage;
   } catch (error) {
-    await disk.close();
+    await opened.storage.close();
     throw error;
   }
 }
@@ -69,53 +64,12 @@ export async function openBrokerStorage(
 const warn = (message: string): void => process.emitWarning(message);
 
 const ADVICE: Advice = {
-  inUse: "Close that storage, or choose another directory.",
+  inUse: IN_USE_ADVICE,
   otherBroker: 'Check the directory and "id".',
   otherLog: 'Check the directory, "id" and "initialVoters".',
   wasStandalone: 'Check the directory, or list only this broker in "initialVoters".',
   wasMember: 'Check the directory, or list the brokers in "initialVoters".',
 };
-
-async function openDisk(directory: string, node: NodeId): Promise<StorageDisk> {
-  await createDirectory(directory);
-  const unlock = await lockDirectory(directory, ADVICE.inUse);
-  try {
-    const { disk, image } = await FileDisk.open(directory);
-    const disks = { log: disk, snapshots: disk.fork() };
-    const marksFile = await MarksFile.open(directory, ({ message }) =>
-      warn(`Cannot save the disk marks: ${message}.`),
-    );
-    let marks = marksFile.saved;
-    const timer = setInterval(() => marksFile.update(marks), WRITE_INTERVAL_MS).unref();
-    return {
-      name: directory,
-      image,
-      get syncedSequence(): number {
-        return marks[0]?.sequence ?? 0;
-      },
-      set syncedSequence(sequence: number) {
-        if (sequence !== marks[0]?.sequence) marks = [{ node, generation: 0, sequence }];
-      },
-      warn,
-      execute: (operation, writer) =>
-        new Promise((resolve) => {
-          disks[writer].onCompletion = resolve;
-          disks[writer].submit(operation);
-        }),
-      replaceFile: (file, bytes) => replaceFileSync(join(directory, file), bytes),
-      close: async () => {
-        clearInterval(timer);
-        await marksFile
-          .close(marks)
-          .finally(() => Promise.all([disks.log.close(), disks.snapshots.close()]))
-          .finally(unlock);
-      },
-    };
-  } catch (error) {
-    await unlock();
-    throw error;
-  }
-}
 
 /** A segment header has 32 bits for its node. */
 const isNodeId = (value: unknown): boolean =>

@@ -16,6 +16,7 @@ const FILES = [
   "links",
   "listener",
   "member",
+  "memberConfirmation",
   "memberLinks",
   "memberFaults",
   "memberIdentity",

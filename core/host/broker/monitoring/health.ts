@@ -31,6 +31,7 @@ export class BrokerHealth {
   #broker: Broker | null = null;
   #nowUs = 0;
   #controllerHeardAtUs = 0;
+  #wasWaiting = false;
   #isStopping = false;
 
   constructor(process: ProcessState) {
@@ -42,9 +43,14 @@ export class BrokerHealth {
     this.#nowUs = atUs;
     const from = input?.kind === "peerMessage" ? input.from : broker.id;
     this.#heardAtUs.set(from, atUs);
-    if (input === null || from === (broker.raft?.lead ?? broker.id)) {
+    const isWaiting = broker.waitingReason !== null;
+    if (
+      input === null ||
+      (!isWaiting && (this.#wasWaiting || from === (broker.raft?.lead ?? broker.id)))
+    ) {
       this.#controllerHeardAtUs = atUs;
     }
+    this.#wasWaiting = isWaiting;
     if (input?.kind === "handOver") this.#isStopping = true;
   }
 
@@ -53,6 +59,11 @@ export class BrokerHealth {
     const broker = this.#broker;
     if (broker === null)
       return absent(this.waitingReason ?? "The broker is reading its data directory.");
+    if (broker.waitingReason !== null) {
+      // Founders rarely start at the same instant.
+      const isFault = !this.#isRecent(broker, this.#controllerHeardAtUs);
+      return { isFault, message: [broker.waitingReason, ...this.warnings()].join(" ") };
+    }
     const fault = this.#fault(broker);
     if (fault !== null) return { isFault: true, message: fault };
     if (this.#isStopping) return absent("The broker is shutting down.");

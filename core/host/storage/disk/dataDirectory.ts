@@ -7,7 +7,8 @@ import { DataDirectoryError } from "./dataDirectoryError.ts";
 import type { Advice } from "./dataDirectoryError.ts";
 import { lockDirectory } from "./directoryLock.ts";
 import { createDirectory, syncDirectory } from "./directorySync.ts";
-import { newDiskId, readIdentity, writeIdentity } from "./identity.ts";
+import { watchDirectory } from "./directoryWatch.ts";
+import { IDENTITY_FILE, newDiskId, readIdentity, writeIdentity } from "./identity.ts";
 import type { Identity } from "./identity.ts";
 import { loggedIdentity } from "./loggedIdentity.ts";
 import { unlessFull } from "./noSpace.ts";
@@ -23,6 +24,9 @@ export class DataDirectory {
   /** The content of the identity file; null if there is none. */
   #stored: Identity | null;
   #saving: Promise<unknown> = Promise.resolve();
+  #isWriting = false;
+  #hasBegun = false;
+  readonly #isAsLeft: (isStored: boolean) => boolean;
 
   private constructor(
     path: string,
@@ -34,6 +38,7 @@ export class DataDirectory {
     this.#identity = identity;
     this.#stored = stored;
     this.#unlock = unlock;
+    this.#isAsLeft = watchDirectory(path, IDENTITY_FILE);
   }
 
   /** Creates the directory if it is missing. Throws if it is in use or belongs to another broker or cluster. */
@@ -64,12 +69,22 @@ export class DataDirectory {
     return this.#stored?.diskId;
   }
 
-  /**
-   * Saves the identity with these changes. Nothing is saved before the first call, so a rejected directory is
-   * unchanged.
-   */
-  async save(changes: Partial<Identity> = {}): Promise<void> {
-    await this.#write({ ...this.#identity, ...changes }).catch(unlessFull);
+  /** Why the broker must stop using the directory, or null. */
+  get problem(): string | null {
+    if (this.#isWriting || this.#isAsLeft(this.#stored !== null)) return null;
+    return `The files in ${this.path} were deleted or replaced while the broker was running. Check that its volume is mounted, and start it again.`;
+  }
+
+  /** Saves the identity. Until then, changes stay in memory, so a start that is refused or waits changes no file. */
+  async begin(): Promise<void> {
+    this.#hasBegun = true;
+    await this.save({});
+  }
+
+  async save(changes: Partial<Identity>): Promise<void> {
+    const identity = { ...this.#identity, ...changes };
+    if (this.#hasBegun) await this.#write(identity).catch(unlessFull);
+    else this.#identity = identity;
   }
 
   /**
@@ -103,12 +118,25 @@ export class DataDirectory {
     return names.length > 0 ? aside : null;
   }
 
+  #requireIntact(): void {
+    const { problem } = this;
+    if (problem !== null) throw new DataDirectoryError(problem);
+  }
+
   #write(identity: Identity): Promise<void> {
     this.#identity = identity;
     const written = this.#saving.then(async () => {
+      this.#requireIntact();
       if (sameIdentity(identity, this.#stored)) return;
-      await writeIdentity(this.path, identity);
-      this.#stored = identity;
+      this.#isWriting = true;
+      try {
+        await writeIdentity(this.path, identity);
+        this.#stored = identity;
+      } finally {
+        this.#isWriting = false;
+        // A deletion is the better explanation of a failed write.
+        this.#requireIntact();
+      }
     });
     this.#saving = written.catch(() => {});
     return written;

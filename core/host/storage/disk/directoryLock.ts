@@ -9,6 +9,7 @@ import { isTouched, keepTouching, tryListen } from "./legacyLock.ts";
 import { findLockScope, NO_SCOPE } from "./lockScope.ts";
 import type { LockScope } from "./lockScope.ts";
 import { isNoSpace } from "./noSpace.ts";
+import { FILE_MODE } from "./privateFiles.ts";
 
 const LOCK_FILE = "lock";
 /** Time for the winner of simultaneous starts to write the lock file, so that the errors can name it. */
@@ -93,7 +94,7 @@ function isGone(holder: Holder | null, own: LockScope): boolean {
 async function tryCreate(path: string, scope: LockScope): Promise<boolean> {
   const own: Holder = { pid: process.pid, host: hostname(), scope };
   try {
-    await writeFile(path, `${JSON.stringify(own)}\n`, { flag: "wx" });
+    await writeFile(path, `${JSON.stringify(own)}\n`, { flag: "wx", mode: FILE_MODE });
   } catch (error) {
     const { code, syscall } = error as NodeJS.ErrnoException;
     if (code === "EEXIST") return false;

@@ -1,6 +1,7 @@
 import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from "node:fs";
 import * as nodeFiles from "node:fs/promises";
 import { dirname, resolve } from "node:path";
+import { DIRECTORY_MODE, FILE_MODE } from "./privateFiles.ts";
 
 type Files = Pick<typeof nodeFiles, "mkdir" | "open">;
 
@@ -18,7 +19,7 @@ export async function syncDirectory(folder: string, files: Files = nodeFiles): P
 
 /** Creates a directory and its missing parents, so that they survive a power failure. */
 export async function createDirectory(folder: string, files: Files = nodeFiles): Promise<void> {
-  const first = await files.mkdir(resolve(folder), { recursive: true });
+  const first = await files.mkdir(resolve(folder), { recursive: true, mode: DIRECTORY_MODE });
   if (first === undefined) return;
   for (let created = resolve(folder); created.length >= first.length; created = dirname(created)) {
     await syncDirectory(dirname(created), files);
@@ -27,7 +28,7 @@ export async function createDirectory(folder: string, files: Files = nodeFiles):
 
 /** Replaces a file atomically, and blocks until it is durable. */
 export function replaceFileSync(path: string, bytes: Uint8Array): void {
-  writeFileSync(`${path}.tmp`, bytes, { flush: true });
+  writeFileSync(`${path}.tmp`, bytes, { flush: true, mode: FILE_MODE });
   renameSync(`${path}.tmp`, path);
   if (process.platform === "win32") return;
   const descriptor = openSync(dirname(path), "r");

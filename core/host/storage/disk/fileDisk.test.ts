@@ -134,3 +134,21 @@ test("appends the parts of an operation in order, even if each write is partial"
   await disk.close();
   expect([...(await nodeFiles.readFile(join(folder, "a")))]).toEqual([1, 2, 3, 4, 5, 6, 7]);
 });
+
+test.each([
+  ["a synced append", { kind: "append", file: "a", bytes: Uint8Array.of(1), sync: true }],
+  ["a sync", { kind: "sync", file: "a" }],
+] as const)("%s of a deleted file fails, even if a backup links to it", async (name, operation) => {
+  const folder = join(folders, name);
+  const { disk } = await FileDisk.open(folder);
+  const complete = (it: Parameters<FileDisk["submit"]>[0]) =>
+    new Promise((resolve) => ((disk.onCompletion = resolve), disk.submit(it)));
+  await complete({ id: 1, kind: "create", file: "a" });
+  expect(await complete({ ...operation, id: 2 })).toMatchObject({ error: null });
+  await nodeFiles.link(join(folder, "a"), join(folder, "backup"));
+  rmSync(join(folder, "a"));
+  expect(await complete({ ...operation, id: 3 })).toMatchObject({
+    error: { kind: "failed", message: expect.stringContaining("a was deleted or replaced") },
+  });
+  await disk.close();
+});

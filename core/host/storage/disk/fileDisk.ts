@@ -16,12 +16,17 @@ import { isBrokerFile } from "./brokerFiles.ts";
 import { createDirectory, syncDirectory } from "./directorySync.ts";
 import { isNoSpace } from "./noSpace.ts";
 import { DirectoryImage } from "./directoryImage.ts";
+import { watchPath } from "./directoryWatch.ts";
+import { FILE_MODE } from "./privateFiles.ts";
 
 /** The file system operations that `FileDisk` uses. */
 export type FileSystem = Pick<typeof nodeFiles, "mkdir" | "open" | "readdir" | "rename" | "rm">;
 
 interface OpenFile {
+  readonly name: string;
   readonly handle: FileHandle;
+  /** Whether the directory still has this file. */
+  readonly isInPlace: () => boolean;
   /** A second handle, opened with O_DSYNC. */
   syncing: FileHandle | null;
   sizeBytes: number;
@@ -53,6 +58,8 @@ export class FileDisk {
   /** In least recently used order. */
   readonly #open = new Map<string, OpenFile>();
   #last: Promise<unknown> = Promise.resolve();
+  /** Runs before the first operation. If it fails, so do all operations. */
+  prepare: (() => Promise<unknown>) | null = null;
   /** Called when an operation completes. */
   onCompletion: (completion: DiskCompletion) => void = () => {};
 
@@ -105,6 +112,8 @@ export class FileDisk {
   async #complete(operation: DiskOperation): Promise<DiskCompletion> {
     const { id, kind } = operation;
     try {
+      if (this.prepare !== null) await this.prepare();
+      this.prepare = null;
       const bytes = await this.#perform(operation);
       return { id, error: null, bytes, ...(bytes !== null && { givesBytes: true }) };
     } catch (error) {
@@ -115,8 +124,8 @@ export class FileDisk {
   async #perform(operation: DiskOperation): Promise<Uint8Array | null> {
     switch (operation.kind) {
       case "create": {
-        const handle = await this.#files.open(this.#pathOf(operation.file), "wx+");
-        await this.#keep(operation.file, { handle, syncing: null, sizeBytes: 0, isDurable: true });
+        const handle = await this.#files.open(this.#pathOf(operation.file), "wx+", FILE_MODE);
+        await this.#keep(operation.file, handle, 0, true);
         return null;
       }
       case "append":
@@ -159,7 +168,7 @@ export class FileDisk {
     if (isSynced && file.isDurable && SYNCED_WRITES !== undefined) {
       file.syncing ??= await this.#files.open(this.#pathOf(name), SYNCED_WRITES);
       await append(file, file.syncing, parts);
-      return;
+      return requireInPlace(file);
     }
     file.isDurable = false;
     await append(file, file.handle, parts);
@@ -183,10 +192,17 @@ export class FileDisk {
       await handle.close();
       throw error;
     });
-    return await this.#keep(name, { handle, syncing: null, sizeBytes, isDurable: false });
+    return await this.#keep(name, handle, sizeBytes, false);
   }
 
-  async #keep(name: string, file: OpenFile): Promise<OpenFile> {
+  async #keep(
+    name: string,
+    handle: FileHandle,
+    sizeBytes: number,
+    isDurable: boolean,
+  ): Promise<OpenFile> {
+    const isInPlace = watchPath(this.#pathOf(name));
+    const file = { name, handle, isInPlace, syncing: null, sizeBytes, isDurable };
     this.#open.set(name, file);
     const [oldest] = this.#open.keys();
     if (this.#open.size > OPEN_MAX && oldest !== undefined) await this.#close(oldest);
@@ -213,7 +229,13 @@ function mayBeUnsynced(name: string, at: number, sorted: readonly string[]): boo
 
 async function sync(file: OpenFile): Promise<void> {
   await file.handle.datasync();
+  requireInPlace(file);
   file.isDurable = true;
+}
+
+/** The sync of a deleted file succeeds, but no restart would find its bytes. */
+function requireInPlace({ name, isInPlace }: OpenFile): void {
+  if (!isInPlace()) throw new Error(`${name} was deleted or replaced while it was in use`);
 }
 
 async function append(

@@ -8,6 +8,7 @@ import type { Problem } from "../../../metadata/jsonFields.ts";
 import { METADATA_VERSION } from "../../../metadata/metadataVersion.ts";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
 import { syncDirectory } from "./directorySync.ts";
+import { FILE_MODE } from "./privateFiles.ts";
 import { readOptionalText } from "../../terminal/readWholeFile.ts";
 
 export const IDENTITY_FILE = "identity.json";
@@ -82,7 +83,7 @@ export async function readIdentity(folder: string): Promise<Identity | null> {
 export async function writeIdentity(folder: string, identity: Identity): Promise<void> {
   const path = join(folder, IDENTITY_FILE);
   const { metadataVersion: version, ...rest } = identity;
-  const handle = await open(`${path}.tmp`, "w");
+  const handle = await open(`${path}.tmp`, "w", FILE_MODE);
   try {
     await handle.writeFile(`${JSON.stringify({ version, ...rest }, null, 2)}\n`);
     await handle.sync();

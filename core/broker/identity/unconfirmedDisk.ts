@@ -1,0 +1,75 @@
+import type { NodeId } from "../../base/ids.ts";
+import type { BrokerConfig } from "../config.ts";
+import type { BrokerInput } from "../io.ts";
+import type { Outbox } from "../outbox.ts";
+import { othersOf } from "./diskMarks.ts";
+import type { DiskMark, DiskMarks } from "./diskMarks.ts";
+import { RollCall } from "./rollCall.ts";
+import { turnAway } from "./turnAway.ts";
+
+const WAY_OUT =
+  "and this is certainly the latest copy, stop the broker, delete its file disk-marks, and start it again.";
+
+/** Whether a broker with this disk must wait for the other voters. */
+export function needsConfirmation(
+  { id, peers, awaitsFounders = false, isDiskCopy = false }: BrokerConfig,
+  { generation, sequence }: DiskMark,
+): boolean {
+  if (sequence > 0) return isDiskCopy && peers.length > 0;
+  return awaitsFounders && generation === 0 && peers.includes(id);
+}
+
+/**
+ * Runs in place of a broker until the other voters have confirmed its empty or copied disk. It uses neither the disk
+ * nor Raft, and only exchanges marks.
+ */
+export class UnconfirmedDisk {
+  readonly #config: BrokerConfig;
+  readonly #marks: DiskMarks;
+  readonly #out: Outbox;
+  readonly #rollCall: RollCall;
+
+  constructor(config: BrokerConfig, marks: DiskMarks, out: Outbox) {
+    this.#config = config;
+    this.#marks = marks;
+    this.#out = out;
+    this.#rollCall = new RollCall(marks);
+    out.generation = marks.own.generation;
+    this.#askForMarks();
+  }
+
+  get isConfirmed(): boolean {
+    return this.#rollCall.awaited(this.#voters).length === 0;
+  }
+
+  get reason(): string {
+    const isCopy = this.#marks.own.sequence > 0;
+    const wait = this.#rollCall.describe(this.#voters, (node) => `n${node}`, isCopy, WAY_OUT);
+    return `Broker ${this.#config.id}'s data directory ${wait}`;
+  }
+
+  step(input: BrokerInput): void {
+    if (input.kind === "tick") this.#askForMarks();
+    else if (input.kind !== "peerMessage") turnAway(input, this.#out, this.reason, this.reason);
+    else if (input.message.stamp !== undefined) {
+      const { marks } = input.message.stamp;
+      this.#marks.merge(input.from, marks);
+      this.#rollCall.heard(input.from, marks);
+    }
+  }
+
+  /** The marks are newer than this disk's metadata. A removal raises the generation, and leaves a disk without records. */
+  get #voters(): NodeId[] {
+    const { id, peers } = this.#config;
+    return othersOf(id, peers, this.#marks.all).filter((node) => {
+      const { generation, sequence } = this.#marks.of(node);
+      return sequence > 0 || (generation === 0 && peers.includes(node));
+    });
+  }
+
+  /** Every message carries the marks, and every release responds to a heartbeat for no groups without acting on it. */
+  #askForMarks(): void {
+    for (const node of this.#voters)
+      this.#out.sendRequest(node, { api: "groupHeartbeat", groups: [] });
+  }
+}
