@@ -38,6 +38,8 @@ export default {
       ],
       // The root package ships the built core, so it repeats the core's dependencies.
       ignoreDependencies: [
+        "@eslint-community/regexpp",
+        "cborg",
         "commander",
         "sirv",
         "fflate",

@@ -86,7 +86,10 @@ async function bundle(outDir, input, format) {
       // Otherwise an entry point would also export what it shares with the chunks.
       rolldownOptions: { input, output, preserveEntrySignatures: "strict" },
     },
-    // Some dependencies are ES modules too. Only those that the page's third-party notices cover are bundled.
-    ssr: format === "cjs" ? { noExternal: true, external: ["commander", "sirv"] } : {},
+    // Some dependencies are ES modules too. Only those that the third-party notices cover are bundled.
+    ssr:
+      format === "cjs"
+        ? { noExternal: true, external: ["@eslint-community/regexpp", "commander", "sirv"] }
+        : {},
   });
 }

@@ -16,7 +16,8 @@ interface Manifest {
  * Workshop's engine have their own, so each build gets a `collect` plugin.
  */
 export function notices(root: string): { collect: () => Plugin; write: Plugin } {
-  const folders = new Set<string>();
+  // The page does not contain it, but the CommonJS copy of the package does.
+  const folders = new Set([join(root, "node_modules", "cborg")]);
   const collect = (): Plugin => ({
     name: "collect-notices",
     renderChunk(_, { moduleIds }) {
