@@ -3,7 +3,7 @@ import { NO_NODE } from "../base/ids.ts";
 import type { NodeId } from "../base/ids.ts";
 import { messageOf } from "./call.ts";
 import type { Call, Failure } from "./call.ts";
-import { COMMAND_DEPTH_MAX } from "./codec.ts";
+import { COMMAND } from "./codec.ts";
 import type { Member } from "./member.ts";
 import type { Request } from "./request.ts";
 import { unpackResult } from "./results.ts";
@@ -160,10 +160,11 @@ export class Calls {
     call: Call,
     use: (result: unknown) => void,
   ): void {
-    const { codec } = this.#member.config;
+    const { config, state } = this.#member;
+    const { codec } = config;
     let payload: Uint8Array;
     try {
-      payload = codec.encode(value, COMMAND_DEPTH_MAX);
+      payload = codec.encode(value, COMMAND, state.version);
     } catch (cause) {
       const message = `Cannot copy the command: ${messageOf(cause)}. Pass plain data.`;
       return call.fail({ code: "INVALID_COMMAND", message, cause });

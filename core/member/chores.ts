@@ -5,7 +5,7 @@ import type { NodeId } from "../base/ids.ts";
 import type { RawNode } from "../raft/index.ts";
 import { FIRST_CLUSTER_VERSION } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
-import { COMMAND_DEPTH_MAX } from "./codec.ts";
+import { COMMAND } from "./codec.ts";
 import type { Peers } from "./peers.ts";
 import type { Proposals } from "./proposals.ts";
 import type { ReplicatedState, StateConfig } from "./replicatedState.ts";
@@ -43,7 +43,7 @@ export function doChores(member: Doer): void {
     void node.propose(encodeRequest({ ...NO_REQUEST, ...chore }));
   const cluster = node.role === "leader" ? nextCluster(member) : null;
   if (cluster !== null)
-    propose({ kind: "upgrade", payload: config.codec.encode(cluster, COMMAND_DEPTH_MAX) });
+    propose({ kind: "upgrade", payload: config.codec.encode(cluster, COMMAND, state.version) });
   for (const session of state.sessions.save()) {
     const { id, start, last, results } = session;
     const sizeBytes = results.reduce((sum, [, result]) => sum + sizeOfResult(result), 0);
@@ -54,9 +54,9 @@ export function doChores(member: Doer): void {
 
 /** Leader: the cluster with an ID or a higher version, or null if it stays as it is. */
 function nextCluster({ state, config, peers, others }: Doer): Cluster | null {
-  if (state.cluster === null) return { id: config.clusterId, version: FIRST_CLUSTER_VERSION };
   const agreed = agreedVersion(others.map((id) => peers.announcementOf(id)));
-  const version = Math.min(agreed ?? 0, config.version);
+  const version = Math.min(agreed ?? FIRST_CLUSTER_VERSION, config.version);
+  if (state.cluster === null) return { id: config.clusterId, version };
   return version > state.cluster.version ? { ...state.cluster, version } : null;
 }
 

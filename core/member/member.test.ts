@@ -8,6 +8,7 @@ import type { ReplicationError } from "./call.ts";
 import { Calls } from "./calls.ts";
 import { EXPIRY_ELECTION_TIMEOUTS, RESULT_BYTES_KEPT } from "./chores.ts";
 import { CLUSTER_VERSION } from "./cluster.ts";
+import { COMMAND } from "./codec.ts";
 import { Member } from "./member.ts";
 import type { Packet } from "./packet.ts";
 import { IN_FLIGHT_BYTES, Proposals, WINDOW } from "./proposals.ts";
@@ -272,7 +273,12 @@ test.each([
   nodes[0].calls.removeMember("n3", call());
   run(1);
   const late = new Proposals({ id: nodeId(id), start }, ELECTION_TICKS);
-  late.add({ kind: "command", payload: codec.encode(0, 1), call: call(), applied: () => {} });
+  late.add({
+    kind: "command",
+    payload: codec.encode(0, COMMAND, CLUSTER_VERSION),
+    call: call(),
+    applied: () => {},
+  });
   const { node } = nodes[0].member;
   const { applied } = node;
   late.send(node);
@@ -375,7 +381,8 @@ test.each([
     settle();
     faults.frozen.add(2);
     run(silence);
-    nodes[0].calls.propose(new Uint8Array(10_000), call());
+    // The next snapshot waits until the log outweighs the last one, which may have the result.
+    for (const size of [600_000, 600_000]) nodes[0].calls.propose(new Uint8Array(size), call());
     nodes[0].member.node.reportUnreachable(nodes[1].id);
     run(1);
     faults.isLost = () => false;

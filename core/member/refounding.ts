@@ -60,7 +60,8 @@ export function refound(
   const roster = Roster.of([address]);
   const saved = decodeSnapshot(snapshot.data, codec);
   const alone = { cluster: null, roster: roster.save(), sessions: [], state: saved?.state };
-  const data = saved === null ? snapshot.data : encodeSnapshot(alone, codec, Infinity);
+  const data =
+    saved === null ? snapshot.data : encodeSnapshot(alone, codec, CLUSTER_VERSION, Infinity);
   const metadata = { ...snapshot.metadata, confState: roster.confState };
   return { snapshot: { metadata, data }, entries: rewritten, commands, formerRoster: state.roster };
 }

@@ -4,9 +4,9 @@ import type { Index, Term } from "../base/ids.ts";
 import { asV2, decodeConfChange } from "../raft/index.ts";
 import type { ConfChange, Entry, Snapshot } from "../raft/index.ts";
 import { messageOf, ReplicationError } from "./call.ts";
-import { checkVersion } from "./cluster.ts";
+import { checkVersion, FIRST_CLUSTER_VERSION } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
-import { STATE_DEPTH_MAX } from "./codec.ts";
+import { STATE } from "./codec.ts";
 import type { Codec } from "./codec.ts";
 import { readRequest } from "./request.ts";
 import type { Request } from "./request.ts";
@@ -18,9 +18,10 @@ import { decodeSnapshot, encodeSnapshot } from "./snapshotFormat.ts";
 
 /**
  * The state that a cluster replicates. All three functions must be synchronous, and the node stops if one throws.
- * Commands, results and snapshots are copied as by `structuredClone`, so they may contain maps, sets and buffers,
- * but no functions, and class instances become plain objects. A `Buffer` stays one, and every typed array gets a
- * buffer of its own. A command may be nested 500 levels deep, and a result or a snapshot 1,000.
+ * Commands, results and snapshots are copied, so they must be plain data: primitives, objects, arrays, maps, sets,
+ * dates, regular expressions, built-in errors, buffers and typed arrays. An instance of a class with only public
+ * fields and methods becomes a plain object. Anything that a copy would change otherwise is rejected with its path.
+ * A command may be nested 500 levels deep, and a result or a snapshot 1,000.
  */
 export interface StateMachine<Command = unknown, Result = unknown, State = unknown> {
   /**
@@ -67,6 +68,11 @@ export class ReplicatedState {
     this.roster = Roster.of(config.founders);
   }
 
+  /** The cluster version, which decides the format of everything that this member writes. */
+  get version(): number {
+    return this.cluster?.version ?? FIRST_CLUSTER_VERSION;
+  }
+
   /** Applies a normal entry, and reports the result of its request unless that is skipped. */
   apply(entry: Entry, report: (request: Request, result: PackedResult) => void): void {
     this.#reach(entry);
@@ -84,6 +90,7 @@ export class ReplicatedState {
         ? this.#run(entry, () => value)
         : this.roster[kind](value as string, entry.index),
       this.#config.codec,
+      this.version,
     );
     this.sessions.record(request, result);
     report(request, result);
@@ -108,7 +115,7 @@ export class ReplicatedState {
     const own = { cluster: this.cluster, roster: this.roster.save() };
     try {
       const saved = { ...own, sessions: this.sessions.save(), state };
-      return encodeSnapshot(saved, codec, STATE_DEPTH_MAX);
+      return encodeSnapshot(saved, codec, this.version, STATE.depthMax);
     } catch (error) {
       return messageOf(error);
     }
@@ -157,7 +164,7 @@ export class ReplicatedState {
     } catch (cause) {
       if (cause instanceof ReplicationError) throw cause;
       const fix =
-        "Run the same version of Node.js as the other nodes. If release 0.7.0 stored a deeply nested value, run it with --stack-size=3000.";
+        "If a release before 0.9.0 stored it, run the version of Node.js that wrote it, and for a deeply nested value, pass --stack-size=3000.";
       const message = `Cannot read the data at entry ${this.applied}: ${messageOf(cause)}. ${fix}`;
       throw new ReplicationError("FAILED", message, { cause });
     }

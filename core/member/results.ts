@@ -1,6 +1,6 @@
 import { messageOf } from "./call.ts";
 import type { Call } from "./call.ts";
-import { STATE_DEPTH_MAX } from "./codec.ts";
+import { RESULT } from "./codec.ts";
 import type { Codec } from "./codec.ts";
 
 /** The result of a request, in a form that nothing can change and that every snapshot can hold. */
@@ -18,10 +18,10 @@ export const EXPIRED: PackedResult = {
   problem: "its result expired while this node was cut off. Read the state instead.",
 };
 
-export function packResult(result: unknown, codec: Codec): PackedResult {
+export function packResult(result: unknown, codec: Codec, clusterVersion: number): PackedResult {
   if (Object(result) !== result && typeof result !== "symbol") return result as PackedResult;
   try {
-    return codec.encode(result, STATE_DEPTH_MAX);
+    return codec.encode(result, RESULT, clusterVersion);
   } catch (error) {
     return { problem: `its result cannot be copied: ${messageOf(error)}. Return plain data.` };
   }

@@ -1,14 +1,17 @@
 import { utf8Decode, utf8Encode } from "../base/utf8.ts";
-import { newerRelease } from "./cluster.ts";
+import { CBOR_CLUSTER_VERSION, FIRST_CLUSTER_VERSION, newerRelease } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Codec } from "./codec.ts";
 import { packResult } from "./results.ts";
 import type { SavedRoster } from "./roster.ts";
 import type { Result, Session } from "./sessions.ts";
 
-/** A snapshot is "CHS" and this digit, followed by a serialized `Saved`. Version 1 has no cluster, and plain results. */
-const SNAPSHOT_VERSION = 2;
-const MAGIC = utf8Encode(`CHS${SNAPSHOT_VERSION}`);
+/**
+ * A snapshot is "CHS" and this digit, followed by a serialized `Saved`. Version 2 differs only in the codec's format.
+ * Version 1 also has no cluster, and plain results.
+ */
+const SNAPSHOT_VERSION = 3;
+const MAGIC_BYTES = 4;
 /** Node.js reads and writes less than 2 GiB in one call. */
 export const SNAPSHOT_BYTES_MAX = 2_000_000_000;
 
@@ -20,23 +23,34 @@ export interface Saved {
 }
 
 /** @throws if the snapshot could not be stored, or read back. */
-export function encodeSnapshot(saved: Saved, codec: Codec, stateDepthMax: number): Uint8Array {
-  const data = codec.encode(saved, stateDepthMax + 1, MAGIC);
+export function encodeSnapshot(
+  saved: Saved,
+  codec: Codec,
+  clusterVersion: number,
+  stateDepthMax: number,
+): Uint8Array {
+  const magic = utf8Encode(`CHS${clusterVersion < CBOR_CLUSTER_VERSION ? 2 : SNAPSHOT_VERSION}`);
+  // A path then starts with the field "state".
+  const role = { name: "", depthMax: stateDepthMax + 1 };
+  const data = codec.encode(saved, role, clusterVersion, magic);
   if (data.length <= SNAPSHOT_BYTES_MAX) return data;
   throw new RangeError(`It has ${data.length} bytes, but the limit is ${SNAPSHOT_BYTES_MAX}`);
 }
 
 /** Returns null for a snapshot that another program wrote. */
 export function decodeSnapshot(data: Uint8Array, codec: Codec): Saved | null {
-  const version = Number(/^CHS([1-9])$/.exec(utf8Decode(data.subarray(0, MAGIC.length)))?.[1]);
+  const version = Number(/^CHS([1-9])$/.exec(utf8Decode(data.subarray(0, MAGIC_BYTES)))?.[1]);
   if (Number.isNaN(version)) return null;
   if (version > SNAPSHOT_VERSION)
     throw newerRelease(
       `The snapshot has version ${version}, but this release reads only up to ${SNAPSHOT_VERSION}.`,
     );
-  const saved = codec.decode(data.subarray(MAGIC.length)) as Saved;
+  const saved = codec.decode(data.subarray(MAGIC_BYTES)) as Saved;
   if (version > 1) return saved;
-  const pack = ([serial, result]: Result): Result => [serial, packResult(result, codec)];
+  const pack = ([serial, result]: Result): Result => [
+    serial,
+    packResult(result, codec, FIRST_CLUSTER_VERSION),
+  ];
   const sessions = saved.sessions.map((it) => ({ ...it, results: it.results.map(pack) }));
   return { ...saved, cluster: null, sessions };
 }

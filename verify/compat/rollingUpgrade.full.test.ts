@@ -1,20 +1,13 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
-import {
-  afterEach,
-  beforeEach,
-  describe,
-  expect,
-  onTestFailed,
-  onTestFinished,
-  test,
-} from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFailed, test } from "vitest";
 import { nodeId } from "../../core/base/ids.ts";
 import { scaled } from "../../core/base/testScale.contract.ts";
 import { utf8Decode } from "../../core/base/utf8.ts";
+import { PLAIN } from "../../core/host/member/testing/exampleValues.ts";
 import * as member from "../../core/host/replicate.ts";
 import { runCommand } from "../../core/host/testing/runCommand.ts";
 import { testPort } from "../../core/host/testing/testPorts.ts";
@@ -156,57 +149,105 @@ describe("while clients write and read, three brokers", () => {
   });
 });
 
-test(`three nodes of replicate() of ${OLD} name the upgrade step in a mixed cluster, and gain an ID`, async () => {
-  const old = await importRelease<typeof member>(OLD, "host/replicate.js");
-  const folder = mkdtempSync(join(tmpdir(), "chronik-upgrade-"));
+describe("three nodes of replicate()", () => {
+  type Release = typeof member;
   const founders = FOUNDERS.map((id) => PORT + id);
-  const nodes = new Map<
-    number,
-    member.ReplicatedNode<number> & { readonly list: () => number[] }
-  >();
-  onTestFinished(async () => {
-    await Promise.all([...nodes.values()].map((node) => node.stop()));
+  const [first, second, third] = founders as [number, number, number];
+  const patient = { timeoutMs: 60_000 };
+  const nodes = new Map<number, member.ReplicatedNode & { readonly list: () => unknown[] }>();
+  let folder: string;
+  let written: unknown[];
+
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), "chronik-upgrade-"));
+    written = [];
+  });
+
+  afterEach(async () => {
+    await Promise.all([...nodes.keys()].map(stop));
     rmSync(folder, { recursive: true });
   });
 
-  async function start(address: number, { replicate }: typeof member): Promise<void> {
-    let list: number[] = [];
+  async function start(address: number, { replicate }: Release): Promise<void> {
+    let list: unknown[] = [];
     const machine = {
-      apply: (command: number) => list.push(command),
+      apply: (command: unknown) => ({ count: list.push(command) }),
       snapshot: () => list,
-      restore: (state: number[]) => void (list = state),
+      restore: (state: unknown[]) => void (list = state),
     };
     const directory = join(folder, `${address}`);
     const node = await replicate(machine, { directory, address, founders, snapshotEntries: 10 });
     nodes.set(address, { ...node, list: () => [...list] });
   }
 
-  const written: number[] = [];
-  const patient = { timeoutMs: 60_000 };
+  async function stop(address: number): Promise<void> {
+    await nodes.get(address)!.stop();
+    nodes.delete(address);
+  }
+
   async function writeAndRead(): Promise<void> {
     for (const node of nodes.values()) {
-      const commands = Array.from({ length: 50 }, (_, at) => written.length + at);
-      await Promise.all(commands.map((command) => node.propose(command, patient)));
-      written.push(...commands);
+      const commands = [...Object.values(PLAIN), written.length];
+      const results = await Promise.all(commands.map((command) => node.propose(command, patient)));
+      expect(results).toEqual(commands.map((command) => ({ count: written.push(command) })));
     }
     for (const node of nodes.values()) expect(await node.read(node.list, patient)).toEqual(written);
   }
 
-  await Promise.all(founders.map((address) => start(address, old)));
-  await writeAndRead();
-  const stop = (address: number): Promise<void> => nodes.get(address)!.stop();
-  const [first, second, third] = founders as [number, number, number];
-  await Promise.all([stop(first), stop(second)]);
-  await start(first, member);
-  for (const address of [first, third]) {
-    const read = nodes.get(address)!.read(() => 0, { timeoutMs: 3_000 });
-    await expect(read).rejects.toThrow(/0\.7\.0 cannot work with later ones. Stop all nodes/);
+  /** The node misses a snapshot of the others, which it then has to read. */
+  async function restart(address: number, release: Release): Promise<void> {
+    await stop(address);
+    const { applied } = [...nodes.values()][0]!.status();
+    while ([...nodes.values()].some((node) => node.status().firstIndex <= applied + 1))
+      await writeAndRead();
+    await start(address, release);
+    await writeAndRead();
   }
-  await stop(third);
-  await Promise.all([start(second, member), start(third, member)]);
-  await writeAndRead();
-  const ids = [...nodes.values()].map((node) => node.status().clusterId);
-  expect([...new Set(ids)]).toEqual([expect.any(String)]);
+
+  const versions = (): number[] =>
+    founders.map((address) => {
+      const text = readFileSync(join(folder, `${address}`, "member.json"), "utf8");
+      return (JSON.parse(text) as { cluster: { version: number } }).cluster.version;
+    });
+
+  test(`go from ${OLD} to ${NEW} one at a time, and back until all run it`, async () => {
+    const old = await importRelease<Release>(OLD, "host/replicate.js");
+    await Promise.all(founders.map((address) => start(address, old)));
+    await writeAndRead();
+    await restart(first, member);
+    await nodes.get(first)!.transferLeadership(second, patient);
+    await restart(third, member);
+    await nodes.get(first)!.transferLeadership(first, patient);
+    await restart(second, old);
+    await restart(third, old);
+    await restart(third, member);
+    expect(versions()).toEqual([2, 2, 2]);
+
+    await restart(second, member);
+    await expect.poll(versions, WAIT).toEqual([3, 3, 3]);
+    await restart(first, member);
+    await stop(third);
+    await expect(start(third, old)).rejects.toMatchObject({ code: "INCOMPATIBLE_RELEASE" });
+    await start(third, member);
+    await writeAndRead();
+  });
+
+  test("of 0.7.0 name the upgrade step in a mixed cluster, and gain an ID", async () => {
+    const old = await importRelease<Release>("0.7.0", "host/replicate.js");
+    await Promise.all(founders.map((address) => start(address, old)));
+    await writeAndRead();
+    await Promise.all([stop(first), stop(second)]);
+    await start(first, member);
+    for (const address of [first, third]) {
+      const read = nodes.get(address)!.read(() => 0, { timeoutMs: 3_000 });
+      await expect(read).rejects.toThrow(/0\.7\.0 cannot work with later ones. Stop all nodes/);
+    }
+    await stop(third);
+    await Promise.all([start(second, member), start(third, member)]);
+    await writeAndRead();
+    const ids = [...nodes.values()].map((node) => node.status().clusterId);
+    expect([...new Set(ids)]).toEqual([expect.any(String)]);
+  });
 });
 
 test.each([

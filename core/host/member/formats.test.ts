@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
-import { deserialize } from "node:v8";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { index, nodeId, term } from "../../base/ids.ts";
+import { COMMAND } from "../../member/codec.ts";
 import { NOTICES } from "../../member/packet.ts";
 import { ReplicatedState } from "../../member/replicatedState.ts";
 import { encodeRequest } from "../../member/request.ts";
@@ -64,13 +64,13 @@ function emptyState(): ReplicatedState {
     machine,
     migration,
     codec: CODEC,
-    version: 2,
+    version: 3,
   });
 }
 
 function requestOf(kind: Parameters<typeof encodeRequest>[0]["kind"], value: unknown): Uint8Array {
   const numbers = { id: nodeId(1), start: 2, serial: 3, previous: 0, floor: 1 };
-  return encodeRequest({ kind, ...numbers, payload: CODEC.encode(value, 1) });
+  return encodeRequest({ kind, ...numbers, payload: CODEC.encode(value, COMMAND, 2) });
 }
 
 const apply = (state: ReplicatedState, data: Uint8Array): void =>
@@ -92,12 +92,16 @@ test("snapshot 2", () => {
   const state = emptyState();
   apply(state, requestOf("upgrade", IDENTITY.cluster));
   apply(state, requestOf("command", 0));
-  // V8 may write the same number in two ways.
-  const contentOf = (bytes: Buffer) => [
-    bytes.toString("latin1", 0, 4),
-    deserialize(bytes.subarray(4)),
-  ];
-  expect(contentOf(Buffer.from(state.snapshot()))).toEqual(contentOf(data));
+  expect(hex(state.snapshot() as Uint8Array)).toBe(hex(data));
+});
+
+test("snapshot 3, which waits for cluster version 3", () => {
+  const state = emptyState();
+  apply(state, requestOf("upgrade", { id: "C", version: 3 }));
+  apply(state, requestOf("command", 0));
+  expect(hex(state.snapshot() as Uint8Array)).toMatchInlineSnapshot(
+    `"43485333a467636c7573746572a262696461436776657273696f6e0366726f73746572a265736561747381a562696401676164647265737363613a3164726f6c6565766f7465726969734c656176696e67f46573696e636500666e6578744964026873657373696f6e7381a46269640165737461727402646c6173740367726573756c7473818203428107657374617465657374617465"`,
+  );
 });
 
 test("member.json 2", () => {
@@ -117,7 +121,7 @@ test("protocol 2: the handshake, the notices and a message", () => {
   const opened = { identity: IDENTITY, files: { marks } } as never;
   const { introduction } = new Acquaintances("", opened, () => Roster.of(["a:1", "b:1"]));
   expect(JSON.stringify(introduction)).toMatchInlineSnapshot(
-    `"{"version":2,"oldestVersion":2,"clusterVersion":2,"address":"b:1","identity":{"id":2,"address":"b:1","founders":["a:1"],"cluster":{"id":"C","version":2},"start":9,"disks":{"1":"A","2":"B"},"contact":"a:1","formerDisks":["F"]},"isStarting":true,"members":[1,2],"voters":[1,2],"marks":[{"node":2,"generation":0,"sequence":5,"starts":[{"id":7,"afterSequence":5}]}],"roster":{"seats":[{"id":1,"address":"a:1","role":"voter","isLeaving":false,"since":0},{"id":2,"address":"b:1","role":"voter","isLeaving":false,"since":0}],"nextId":3}}"`,
+    `"{"version":2,"oldestVersion":2,"clusterVersion":3,"address":"b:1","identity":{"id":2,"address":"b:1","founders":["a:1"],"cluster":{"id":"C","version":2},"start":9,"disks":{"1":"A","2":"B"},"contact":"a:1","formerDisks":["F"]},"isStarting":true,"members":[1,2],"voters":[1,2],"marks":[{"node":2,"generation":0,"sequence":5,"starts":[{"id":7,"afterSequence":5}]}],"roster":{"seats":[{"id":1,"address":"a:1","role":"voter","isLeaving":false,"since":0},{"id":2,"address":"b:1","role":"voter","isLeaving":false,"since":0}],"nextId":3}}"`,
   );
   expect(hex(encodePacket({ synced: 5 }))).toBe("534014000000000000");
   expect(NOTICES.map((notice) => `${notice} ${hex(encodePacket(notice))}`)).toMatchInlineSnapshot(`
@@ -170,8 +174,8 @@ test("the next release is a peer, and its notices are skipped", () => {
 test("data of a later release stops the node, and is not passed to the migration", () => {
   const tooNew = expect.objectContaining({ code: "INCOMPATIBLE_RELEASE" });
   expect(() => apply(emptyState(), requestOf("command", 0).fill(9, 4, 5))).toThrow(tooNew);
-  expect(() => apply(emptyState(), requestOf("upgrade", { id: "C", version: 3 }))).toThrow(tooNew);
-  expect(() => emptyState().restore({ metadata: METADATA, data: Buffer.from("CHS3") })).toThrow(
+  expect(() => apply(emptyState(), requestOf("upgrade", { id: "C", version: 4 }))).toThrow(tooNew);
+  expect(() => emptyState().restore({ metadata: METADATA, data: Buffer.from("CHS4") })).toThrow(
     tooNew,
   );
 });

@@ -6,7 +6,7 @@ import { formatCount, formatList } from "../../base/format.ts";
 import { NO_INDEX, NO_NODE, NO_TERM, nodeId } from "../../base/ids.ts";
 import type { Index, Term } from "../../base/ids.ts";
 import { messageOf, ReplicationError } from "../../member/call.ts";
-import { checkVersion, CLUSTER_VERSION, FIRST_CLUSTER_VERSION } from "../../member/cluster.ts";
+import { checkVersion, CLUSTER_VERSION } from "../../member/cluster.ts";
 import { refound } from "../../member/refounding.ts";
 import type { Log } from "../../member/refounding.ts";
 import { NO_LIMIT_BYTES } from "../../raft/index.ts";
@@ -73,7 +73,7 @@ async function prepare(
     throw new ReplicationError("WRONG_DIRECTORY", message);
   }
   const log = refound(logOf(storage), former.founders, address, CODEC);
-  const cluster = { id: newDiskId(), version: FIRST_CLUSTER_VERSION };
+  const cluster = { id: newDiskId(), version: CLUSTER_VERSION };
   const identity: Identity = {
     id: nodeId(1),
     address,

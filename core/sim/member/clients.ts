@@ -6,6 +6,9 @@ import type { Envelope } from "./replicas.ts";
 import { APPLIED_ONCE, IN_ORDER, MACHINE_RUNS } from "./rules.ts";
 import type { ClientRequest } from "./workload.ts";
 
+/** The path in an error starts at the envelope, which the user does not know. */
+const withoutEnvelope = (message: string): string => message.replace("command.command", "command");
+
 /** Calls the members, and checks the outcomes against what the state machines apply. */
 export class Clients {
   /** The unfinished calls, oldest first, with their descriptions. */
@@ -39,7 +42,7 @@ export class Clients {
     const reject = (error: ReplicationError): void => {
       if (!error.mayTakeEffect) this.#ruledOut.add(id);
       if (error.code === "INVALID_COMMAND" || error.code === "COMMAND_TOO_LARGE")
-        this.#report(MACHINE_RUNS, error.message, {});
+        this.#report(MACHINE_RUNS, withoutEnvelope(error.message), {});
       request.reject?.(error);
     };
     const call = (subject: Subject): Call =>

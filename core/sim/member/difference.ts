@@ -1,4 +1,5 @@
 import { equalBytes } from "../../base/bytes.ts";
+import { stepOf } from "../../member/codec.ts";
 
 /** The first place at which two values differ. `undefined` also stands for a missing part. */
 export interface Difference {
@@ -11,7 +12,7 @@ export interface Difference {
 type Part = readonly [step: string, value: unknown];
 
 /**
- * Compares two values as `structuredClone` would copy them. The order of a map, a set or an object's keys does not
+ * Compares two values as the codec would copy them. The order of a map, a set or an object's keys does not
  * matter, and neither does that of an array or a text in `actual` that `mayReorder`.
  */
 export function differenceOf(
@@ -120,9 +121,4 @@ function partsOf(value: object): Part[] {
 function literalOf(key: unknown): string {
   if (typeof key === "string") return JSON.stringify(key);
   return typeof key === "bigint" ? `${key}n` : String(key);
-}
-
-function stepOf(key: string): string {
-  if (/^[a-z_$][\w$]*$/i.test(key)) return `.${key}`;
-  return /^\d+$/.test(key) ? `[${key}]` : `[${JSON.stringify(key)}]`;
 }

@@ -106,7 +106,7 @@ export class MemberNode implements WorldNode<Call> {
   #start(id: NodeId): void {
     const world = this.#world;
     const { electionTicks, snapshotEntries, tickUs } = world.options;
-    // A snapshot's size must not affect the run, because V8 serializes equal values differently within one process.
+    // Snapshots stay frequent however large the state is.
     const expansionFactor = 0;
     const replica = new Replica(this.address, world.replicas, this.#chance);
     const place = { id, start: ++this.#starts, address: this.address, founders: world.founders };

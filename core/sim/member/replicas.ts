@@ -1,6 +1,8 @@
 import { NO_INDEX } from "../../base/ids.ts";
 import { messageOf } from "../../member/call.ts";
-import { STATE_DEPTH_MAX } from "../../member/codec.ts";
+import { CLUSTER_VERSION } from "../../member/cluster.ts";
+import { RESULT, STATE } from "../../member/codec.ts";
+import type { Role } from "../../member/codec.ts";
 import { synchronous } from "../../member/replicatedState.ts";
 import type { StateMachine } from "../../member/replicatedState.ts";
 import type { Report, Rule } from "../checkers/checker.ts";
@@ -99,6 +101,8 @@ export class Replicas {
   }
 }
 
+const V8_HEADER = 0xff;
+
 interface Saved {
   readonly last: number;
   readonly state: unknown;
@@ -124,10 +128,10 @@ export class Replica implements StateMachine<Envelope, unknown, Saved> {
 
   apply(envelope: Envelope, index: number): unknown {
     // The machine may keep and change its command.
-    this.#replicas.note(this.#copy(envelope) as Envelope, index, this.last);
+    this.#replicas.note(this.#copy(envelope, STATE) as Envelope, index, this.last);
     this.last = index;
     const result = this.#call("apply", () => this.machine.apply(envelope.command, index));
-    const value = this.#call("Copying the result", () => this.#copy(result));
+    const value = this.#call("Copying the result", () => this.#copy(result, RESULT));
     this.#replicas.compare("result", index, { value, by: this.#witness }, value);
     this.#check();
     return value;
@@ -136,7 +140,7 @@ export class Replica implements StateMachine<Envelope, unknown, Saved> {
   snapshot(): Saved {
     const take = (): unknown => this.#call("snapshot", () => this.machine.snapshot());
     const state = take();
-    const value = this.#call("Copying the snapshot", () => this.#copy(state));
+    const value = this.#call("Copying the snapshot", () => this.#copy(state, STATE));
     let kept: Set<unknown> | undefined;
     // An array that is built for each snapshot may only show the order of a map.
     const mayReorder = (sequence: unknown): boolean => !(kept ??= objectsIn(take())).has(sequence);
@@ -163,10 +167,10 @@ export class Replica implements StateMachine<Envelope, unknown, Saved> {
     this.#call("The invariant", holds, STATE_VALID);
   }
 
-  /** A machine may serialize its state as the codec does, which can give equal values different bytes. */
+  /** A machine may serialize its state with `node:v8`, which can give equal values different bytes. */
   #opened(state: unknown): unknown {
     try {
-      return ArrayBuffer.isView(state)
+      return ArrayBuffer.isView(state) && (state as Uint8Array)[0] === V8_HEADER
         ? this.#replicas.workload.codec.decode(state as Uint8Array)
         : state;
     } catch {
@@ -174,9 +178,9 @@ export class Replica implements StateMachine<Envelope, unknown, Saved> {
     }
   }
 
-  #copy(value: unknown): unknown {
+  #copy(value: unknown, role: Role): unknown {
     const { codec } = this.#replicas.workload;
-    return codec.decode(codec.encode(value, STATE_DEPTH_MAX));
+    return codec.decode(codec.encode(value, role, CLUSTER_VERSION));
   }
 
   #call(what: string, run: () => unknown, rule: Rule = MACHINE_RUNS): unknown {

@@ -66,6 +66,16 @@ test.each<[string, object, RegExp]>([
     { snapshot: () => ({ run() {} }) },
     /^Copying the snapshot failed/,
   ],
+  [
+    "returns a URL",
+    { apply: () => [new URL("http://localhost/")] },
+    /result\[0] is an instance of URL/,
+  ],
+  [
+    "keeps two views of one buffer",
+    { snapshot: (a = new Uint8Array(2)) => ({ a, b: a.subarray(1) }) },
+    /state\.b shares its bytes/,
+  ],
   ["has a function in its result", { apply: () => () => {} }, /^Copying the result failed/],
 ])("a machine that %s gets a message that says so", (_, changes, message) => {
   expect(failureOf(counter(changes), ONE).message).toMatch(message);
@@ -178,7 +188,12 @@ test.each<[string, unknown, object, RegExp]>([
   ],
   ["no commands", counter(), { commands: [] }, /commands must be a list of commands/],
   ["a misspelled option", counter(), { ...ONE, run: 1 }, /unknown option "run"/],
-  ["a command that is not data", counter(), { commands: [() => {}] }, /Cannot copy the command/],
+  [
+    "a command that is not data",
+    counter(),
+    { commands: [{ run() {} }] },
+    /Cannot copy the command: command\.run is a function/,
+  ],
   [
     "a bound of 0",
     counter(),

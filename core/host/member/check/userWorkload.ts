@@ -1,6 +1,5 @@
 import type { Codec } from "../../../member/codec.ts";
 import type { StateMachine } from "../../../member/replicatedState.ts";
-import { objectsIn } from "../../../sim/member/difference.ts";
 import type { Workload } from "../../../sim/member/workload.ts";
 import { splitChance } from "../../../sim/world/chance.ts";
 import type { Chance } from "../../../sim/world/chance.ts";
@@ -16,7 +15,7 @@ const DRAWS = 2 ** 31;
 
 /** The user's machine and commands for one run. Each machine has a clock and random numbers of its own. */
 export class UserWorkload implements Workload {
-  readonly codec: Codec = { ...CODEC, decode: (bytes) => localized(CODEC.decode(bytes)) };
+  readonly codec: Codec = CODEC;
   /** Many mistakes need a long history. */
   readonly burstMax = 24;
   readonly invariant: Workload["invariant"];
@@ -75,14 +74,4 @@ export class UserWorkload implements Workload {
   get #nowMs(): number {
     return START_MS + Math.floor(this.#world.nowUs / 1_000);
   }
-}
-
-/** Jest gives a test its own built-in classes, for which a decoded value would fail `instanceof`. */
-function localized(value: unknown): unknown {
-  if (typeof value !== "object" || value instanceof Object) return value;
-  for (const object of objectsIn(value)) {
-    const local: unknown = Reflect.get(globalThis, Object.getPrototypeOf(object).constructor.name);
-    if (typeof local === "function") Object.setPrototypeOf(object, local.prototype);
-  }
-  return value;
 }
