@@ -1,6 +1,5 @@
 /**
- * `brokerProcess.ts ID PEER-ADDRESSES ADDRESS FOLDER`: a broker whose parent process can inject disk faults. Sends the
- * parent a message when it is ready.
+ * `brokerProcess.ts ID PEER-ADDRESSES ADDRESS FOLDER`: a broker whose parent process can inject disk faults.
  */
 import * as nodeFiles from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
@@ -12,6 +11,11 @@ import { runBroker } from "../../core/host/broker/runBroker.ts";
  * next write.
  */
 export type DiskFault = "fill" | "free" | "tear";
+
+export type BrokerReport = "launched" | "ready" | { readonly stopped: string };
+
+const report = (message: BrokerReport): Promise<unknown> =>
+  new Promise((resolve) => process.send!(message, resolve));
 
 let state: DiskFault = "free";
 process.on("message", (fault: DiskFault) => (state = fault));
@@ -43,6 +47,8 @@ const files: FileSystem = {
 };
 const [id, addresses = "", address = "", folder = ""] = process.argv.slice(2);
 const log = (): void => {};
+process.once("disconnect", () => process.exit(1));
+await report("launched");
 const broker = await runBroker({
   id: Number(id),
   addresses: addresses.split(","),
@@ -53,8 +59,7 @@ const broker = await runBroker({
   log,
 });
 process.once("SIGTERM", () => void broker.handOverAndStop());
-process.once("disconnect", () => process.exit(1));
-void broker.ready.then(() => process.send?.("ready"));
+void broker.ready.then(() => report("ready"));
 const reason = await broker.stopped;
-if (reason !== null) console.error(`n${id} stopped unexpectedly. ${reason}`);
+if (reason !== null) await report({ stopped: reason });
 process.exit(reason === null ? 0 : 1);

@@ -31,6 +31,7 @@ export async function crashBrokers(options: BrokerLoopOptions): Promise<void> {
   const chance = splitChance(seed, "processes", 0, 0);
   let rounds = 0;
   let acknowledged = 0;
+  let directoryFaults = 0;
 
   /** Runs rounds on a new cluster, and then reads back every record. */
   async function runCluster(folder: string): Promise<void> {
@@ -47,9 +48,10 @@ export async function crashBrokers(options: BrokerLoopOptions): Promise<void> {
           await network.recovery(() => started.probe());
           await load.resumed();
         }
-        await cluster.next();
+        await cluster.next(load);
       }
       showProgress("");
+      directoryFaults += cluster.directoryFaults;
       acknowledged += await load.check(await network.recovery(() => started.probe()));
     } finally {
       load?.close();
@@ -62,7 +64,8 @@ export async function crashBrokers(options: BrokerLoopOptions): Promise<void> {
       const folder = mkdtempSync(join(tmpdir(), "chronik-crashloop-"));
       await runCluster(folder).finally(() => rmSync(folder, { recursive: true }));
       const records = `${acknowledged} acknowledged records, 0 lost`;
-      options.report(`${rounds} rounds, ${records}, equal replicas, ${network.summary}`);
+      const faults = `${directoryFaults} directory faults, ${network.summary}`;
+      options.report(`${rounds} rounds, ${records}, equal replicas, ${faults}`);
     }
   } finally {
     await network.close();

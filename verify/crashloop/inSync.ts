@@ -4,11 +4,17 @@ import { Cluster, isTransient } from "../../core/host/client/cluster.ts";
 const POLL_MS = 100;
 const TIMEOUT_MS = 120_000;
 
-/** Resolves when every broker reports that all replicas of all partitions are in sync. */
-export async function allInSync(addresses: readonly string[]): Promise<void> {
+interface Broker {
+  readonly id: number;
+  readonly address: string;
+}
+
+/** Resolves when each of these brokers reports that they, and no others, are the in-sync replicas of all partitions. */
+export async function inSync(brokers: readonly Broker[]): Promise<void> {
+  const ids = brokers.map(({ id }) => id);
   const deadlineMs = performance.now() + TIMEOUT_MS;
   for (;;) {
-    const problems = await Promise.all(addresses.map(problemAt));
+    const problems = await Promise.all(brokers.map(({ address }) => problemAt(address, ids)));
     const problem = problems.find((each) => each !== null);
     if (problem === undefined) return;
     if (performance.now() > deadlineMs) throw new Error(`The cluster did not recover: ${problem}.`);
@@ -16,13 +22,15 @@ export async function allInSync(addresses: readonly string[]): Promise<void> {
   }
 }
 
-async function problemAt(address: string): Promise<string | null> {
+async function problemAt(address: string, ids: readonly number[]): Promise<string | null> {
   // Use a new client so that the request goes to this specific broker.
   const cluster = new Cluster([address]);
   try {
     const { topics } = await cluster.metadata(null);
     for (const { topic, partitions } of topics) {
-      const lagging = partitions.find(({ isr, replicas }) => isr.length < replicas.length);
+      const lagging = partitions.find(({ isr, replicas }) =>
+        replicas.some((id) => isr.includes(id) !== ids.includes(id)),
+      );
       if (lagging === undefined) continue;
       return `${address} reports the ISR of ${topic}-${lagging.partition} as ${lagging.isr.join()}`;
     }

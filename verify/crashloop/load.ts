@@ -4,7 +4,8 @@ import { createTopics } from "../../core/host/client/createTopics.ts";
 import { openTopicWriter } from "../../core/host/client/topicWriter.ts";
 import type { TopicWriter } from "../../core/host/client/topicWriter.ts";
 import type { ReplicationMode } from "../../core/metadata/topicOptions.ts";
-import { compareReplicas, probe } from "./replicas.ts";
+import { ErrorCode } from "../../core/wire/index.ts";
+import { compareReplicas, probe, probeRequest } from "./replicas.ts";
 import type { Probe } from "./replicas.ts";
 
 const TOPIC = "orders";
@@ -14,6 +15,7 @@ const LONG_EVERY = 10;
 const LONG_BYTES = 2_500;
 const PRODUCERS = 8;
 const RETRY_MS = 50;
+const RESPONSE_MS_MAX = 2_000;
 const RECOVERY_MS_MAX = 60_000;
 
 const encoder = new TextEncoder();
@@ -21,6 +23,7 @@ const decoder = new TextDecoder();
 
 /** Producers that send records continuously and track which ones were acknowledged. */
 export class Load {
+  readonly #brokers: readonly string[];
   readonly #cluster: Cluster;
   /** A client of its own, because a broker responds to the requests of one connection in order. */
   readonly #prober: Cluster;
@@ -29,6 +32,7 @@ export class Load {
   #sending: readonly Promise<void>[] = [];
 
   private constructor(brokers: readonly string[]) {
+    this.#brokers = brokers;
     this.#cluster = new Cluster(brokers);
     this.#prober = new Cluster(brokers);
   }
@@ -60,6 +64,19 @@ export class Load {
         throw new Error(`The cluster did not accept records again within ${RECOVERY_MS_MAX} ms.`);
       await pause(RETRY_MS);
     }
+  }
+
+  /** Whether any broker acknowledges a new record. The producers cannot show that, because they may be retrying older ones. */
+  async acknowledges(): Promise<boolean> {
+    const request = probeRequest(TOPIC, [...Array(PARTITIONS).keys()]);
+    const attempt = async (address: string): Promise<boolean> => {
+      const client = new Cluster([address]);
+      const response = client.requestAny<"produce">(request).catch(() => {});
+      const { partitions = [] } = (await Promise.race([response, pause(RESPONSE_MS_MAX)])) ?? {};
+      client.close();
+      return partitions.some(({ errorCode }) => errorCode === ErrorCode.NONE);
+    };
+    return (await Promise.all(this.#brokers.map(attempt))).includes(true);
   }
 
   probe(): Promise<readonly Probe[]> {

@@ -11,12 +11,13 @@ import { readOptions, refuse } from "../../scripts/options.mjs";
 const STREAMS_ROUNDS = 50;
 const USAGE = `Usage: npm run crashloop [-- --minutes M | --rounds N] [--power | --streams | --replicate] [--raft] [--seed S] [--port N]
   Kills and pauses broker processes under load, tears their writes, fills their disks,
-and wipes or rolls back their data directories. Proxies silence, limit, cut and misdirect their connections.
+and empties, rolls back, moves or deletes their data directories. Proxies silence, limit, cut and misdirect their connections.
   --power    simulate power failures instead, which lose unsynced data
   --streams  instead, kill brokers and Kafka Streams instances that count 20,000 records per round
              with exactly_once_v2, and check every count (needs JDK 17 and Maven)
-  --replicate  instead, kill, pause, remove and add five processes of replicate(), with bursts of slow
-             commands, and check that the clients' history is linearizable and has no duplicate
+  --replicate  instead, check that the history of the clients of replicate() is linearizable and has no duplicate.
+             For half of the time, harm the directories of three processes; then kill, pause, remove and
+             add five, with bursts of slow commands
   --raft     replicate records with Raft groups instead of ISRs
   --seed     repeat the faults of an earlier run; their timing against the nodes differs
 Default: a random seed; 1 minute, or ${STREAMS_ROUNDS} rounds with --streams; port 28100.`;
@@ -47,7 +48,11 @@ if (values.replicate) {
   if (values.power || values.streams || values.raft || values.rounds !== undefined)
     refuse("--replicate can be combined only with --minutes, --seed and --port.", USAGE);
   console.log(`Seed ${seed}`);
-  console.log(await torment(60 * Number(values.minutes ?? 1), port, seed));
+  const seconds = 30 * Number(values.minutes ?? 1);
+  const halfMs = Date.now() + 1_000 * seconds;
+  for (let cluster = 0; Date.now() < halfMs; cluster++)
+    console.log(await torment("directories", (halfMs - Date.now()) / 1_000, port, seed + cluster));
+  console.log(await torment("processes", seconds, port, seed));
   process.exit(0);
 }
 

@@ -46,6 +46,7 @@ export async function powerLosses(
   await Promise.all(machines.map(start));
   return {
     segmentBytes: 5_000,
+    directoryFaults: 0,
     async next() {
       await sleep(below(LOAD_MS_MAX));
       const hit = below(3) === 0 ? [machines[below(machines.length)]!] : machines;

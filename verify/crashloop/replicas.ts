@@ -10,7 +10,7 @@ import {
 import type { Cluster } from "../../core/host/client/cluster.ts";
 import { decodeRecords } from "../../core/host/client/consumer.ts";
 import { encodeRecordBatch, ErrorCode } from "../../core/wire/index.ts";
-import type { MetadataTopic } from "../../core/wire/index.ts";
+import type { MetadataTopic, RequestOf } from "../../core/wire/index.ts";
 
 const TIMEOUT_MS = 1_000;
 const BYTES_MAX = 1_048_576;
@@ -25,6 +25,23 @@ export interface Probe {
   readonly offset: Offset;
 }
 
+/** Writes a record to each of these partitions, with acks=all. */
+export function probeRequest(topic: string, partitions: readonly number[]): RequestOf<"produce"> {
+  const records = encodeRecordBatch({
+    baseOffset: offset(0),
+    leaderEpoch: leaderEpoch(0),
+    firstTimestampMs: Date.now(),
+    records: [{ key: null, value: VALUE }],
+  });
+  return {
+    api: "produce",
+    transactionalId: null,
+    acks: -1,
+    timeoutMs: TIMEOUT_MS,
+    partitions: partitions.map((partition) => ({ topic, partition, records })),
+  };
+}
+
 /** Writes a record to each partition, and reads it from each replica. Rejects if one does not serve. */
 export async function probe(cluster: Cluster, topic: string): Promise<readonly Probe[]> {
   const metadata = await cluster.topic(topic);
@@ -33,19 +50,8 @@ export async function probe(cluster: Cluster, topic: string): Promise<readonly P
     const { partition, replicas, isr } = one;
     if (isr.length < replicas.length)
       throw new Error(`The ISR of ${topic}-${partition} is ${isr.join()}.`);
-    const records = encodeRecordBatch({
-      baseOffset: offset(0),
-      leaderEpoch: leaderEpoch(0),
-      firstTimestampMs: Date.now(),
-      records: [{ key: null, value: VALUE }],
-    });
-    const { partitions } = await cluster.send(leaderOf(metadata, one), {
-      api: "produce",
-      transactionalId: null,
-      acks: -1,
-      timeoutMs: TIMEOUT_MS,
-      partitions: [{ topic, partition, records }],
-    });
+    const request = probeRequest(topic, [partition]);
+    const { partitions } = await cluster.send(leaderOf(metadata, one), request);
     throwIfFailed(partitions[0]!, `${topic}-${partition}`);
     probes.push({
       topic,
