@@ -73,6 +73,7 @@ export type {
 export type { CommandApplied } from "./commandApplied.ts";
 export { metadataFingerprint, metadataHash } from "./metadataHash.ts";
 export { METADATA_VERSION, metadataVersionOf } from "./metadataVersion.ts";
+export { minIsrOf } from "./minIsr.ts";
 export type { OtherOptionChanges, OtherOptions } from "./otherOptionChanges.ts";
 export { OTHER_OPTIONS, readOtherOption } from "./otherOptions.ts";
 export type { OtherOption } from "./otherOptions.ts";

@@ -93,11 +93,11 @@ export function enforced(...row: Parameters<typeof storedOnly>): OtherOption {
 
 /**
  * `TopicConfig` cannot show that a client has set an option to its default value, so such an option also gets
- * this entry in the topic's `otherOptions`.
+ * this entry in the topic's `otherOptions`. So does any minimum ISR that a client sets, because its default varies.
  */
 export const PINNED = "pinned";
 
-/** A topic's `otherOptions` without the `PINNED` entries. */
+/** A topic's `otherOptions` without the entries that only give the origin of a `TopicConfig` value. */
 export function otherEntries<Value>(
   options: Readonly<Record<string, Value>> = {},
 ): [string, Value][] {

@@ -188,6 +188,7 @@ async function openPaper(
 function withReplicasFor(nodeCount: number, action: Action): Action {
   if (action.kind !== "createTopic") return action;
   const replicationFactor = Math.min(nodeCount, action.replicationFactor);
+  if (action.minInsyncReplicas === undefined) return { ...action, replicationFactor };
   const minInsyncReplicas = Math.min(replicationFactor, action.minInsyncReplicas);
   return { ...action, replicationFactor, minInsyncReplicas };
 }

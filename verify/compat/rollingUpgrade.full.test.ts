@@ -126,6 +126,32 @@ describe("while clients write and read, three brokers", () => {
     await clients.expectEachRecordOnce();
   });
 
+  test("agree on the minimum ISR of topics that controllers of 0.8.0 and later created", async () => {
+    const create = async (topic: string): Promise<void> => {
+      const created = await runCommand(brokers.addressOf(1), ["topics", "create", topic]);
+      expect(created).toMatchObject({ code: 0 });
+    };
+    const expectMinIsr = async (topic: string, count: number): Promise<void> => {
+      for (const id of FOUNDERS)
+        await expect.poll(() => brokers.minIsrOf(id, topic), WAIT).toBe(count);
+    };
+    await startAll(OLD);
+    await create("stored");
+    await restart(1, NEW, "SIGTERM");
+    await restart(2, NEW, "SIGTERM");
+    await restart(3, OLD, "SIGKILL");
+    expect(await brokers.controllerRelease()).toBe(NEW);
+    await create("inheriting");
+    await expectMinIsr("inheriting", 2);
+    await brokers.move("inheriting", [3]);
+    await expectMinIsr("inheriting", 1);
+    await brokers.move("inheriting", [3, 1, 2]);
+    await expectMinIsr("inheriting", 2);
+    await expectMinIsr("stored", 1);
+    await brokers.settle();
+    await clients.expectEachRecordOnce();
+  });
+
   test(`are upgraded from ${OLDEST} one at a time, and then reject that release`, async () => {
     await upgradeAllButOne(OLDEST, 1);
 

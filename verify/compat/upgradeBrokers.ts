@@ -93,6 +93,11 @@ export class UpgradeBrokers {
     return this.#factsOf(id, { kind: "clusterStatus" });
   }
 
+  /** The minimum ISR of the topic's first partition, as this broker reports it. */
+  async minIsrOf(id: number, topic: string): Promise<unknown> {
+    return (await this.#factsOf(id, { kind: "partitionInfo", topic, partition: 0 }))["min ISR"];
+  }
+
   async controllerRelease(): Promise<string | undefined> {
     const { controller } = await this.statusOf(1);
     return this.#latest.get(Number(String(controller).slice(1)))?.release;

@@ -28,6 +28,7 @@ export async function runCase(
   const run = new CaseRun(target, options);
   let failure: string[] = [];
   try {
+    await run.prepare();
     for (const step of steps) await run.take(step);
   } catch (error) {
     failure = [`aborted: ${(error as Error).message}`];
@@ -68,6 +69,14 @@ class CaseRun {
     this.#isRaft = isRaft;
     this.#placeholders = new Placeholders(prefix, target.nowMs());
     this.#client = new Client(target, this.#placeholders.resolveField);
+  }
+
+  /** Every Kafka cluster starts with this setting, whereas ours would use a majority of the replicas. */
+  async prepare(): Promise<void> {
+    const configs = [{ name: "min.insync.replicas", configOperation: 0, value: "1" }];
+    const body = { resources: [{ resourceType: 4, resourceName: "", configs }] };
+    for (const broker of this.#running)
+      await this.#client.ask(broker, "IncrementalAlterConfigs", 1, body);
   }
 
   async take(step: Step): Promise<void> {

@@ -3,6 +3,7 @@ import { dynamicConfigsOf } from "../../metadata/dynamicConfigs.ts";
 import { OTHER_OPTIONS, TOPIC_OPTIONS } from "../../metadata/index.ts";
 import type { ClusterMetadata, OtherOptions } from "../../metadata/index.ts";
 import { listItems } from "../../metadata/otherOptions.ts";
+import { MIN_ISR } from "../../metadata/minIsr.ts";
 import { ConfigOperation, ConfigResourceType } from "../../wire/index.ts";
 import type { AlterConfigsRequest, IncrementalAlterConfigsRequest } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
@@ -14,7 +15,12 @@ import type { TopicRejection } from "../controller/rejection.ts";
 import { invalidConfig, readTopicConfigs } from "../controller/topicConfigs.ts";
 import type { Origin } from "../outbox.ts";
 import { ALTER_CONFIGS_TIMEOUT_MS } from "../timeouts.ts";
-import { optionConflict, topicDefaultsOf } from "../topicDefaults.ts";
+import {
+  largestReplicaCount,
+  optionConflict,
+  topicDefaultsOf,
+  withDefaultMinIsr,
+} from "../topicDefaults.ts";
 import type { ApiContext } from "./apiContext.ts";
 import { outcomeOf, rejectDuplicates, startAll, validated } from "./changeOutcome.ts";
 import { topicOptionOf } from "../brokerSynonyms.ts";
@@ -39,7 +45,6 @@ interface Alteration extends Pick<Resource, "resourceType" | "resourceName"> {
   readonly broker: BrokerConfig;
 }
 
-const MIN_ISR = "min.insync.replicas";
 const { TOPIC, BROKER, BROKER_LOGGER } = ConfigResourceType;
 const { SET, DELETE, APPEND, SUBTRACT } = ConfigOperation;
 
@@ -117,22 +122,19 @@ function topicChange(alteration: Alteration, metadata: ClusterMetadata): Change 
       continue;
     return invalidConfig(`${name} cannot be changed after the topic is created.`);
   }
-  return configureTopic(metadata, topic, wanted, changedNames(alteration));
+  const complete = after.has(MIN_ISR)
+    ? wanted
+    : withDefaultMinIsr(wanted, broker, largestReplicaCount(metadata, topic));
+  return configureTopic(metadata, topic, complete, changedNames(alteration));
 }
 
 function brokerChange(alteration: Alteration, metadata: ClusterMetadata): Change | TopicRejection {
-  const { resourceName, configs, broker, isIncremental, isStrict } = alteration;
+  const { resourceName, broker } = alteration;
   const before = dynamicConfigsOf(metadata, "broker", resourceName);
   const after = readAll(alteration, before, (name, text) =>
     readBrokerConfig(resourceName, name, text),
   );
   if (isRejection(after)) return after;
-  const isNamed = configs.some(({ name }) => name === MIN_ISR);
-  const isReset =
-    !(MIN_ISR in after.configs) && (isNamed || (!isIncremental && resourceName === ""));
-  if (isStrict && isReset) {
-    return invalidConfig(`${MIN_ISR} must have a value for all brokers, and cannot be deleted.`);
-  }
   const conflict = optionConflict({ otherOptions: topicDefaultsOf(after.configs) }, broker);
   if (conflict !== null) return invalidRequest(conflict);
   const scope = {

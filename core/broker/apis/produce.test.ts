@@ -4,7 +4,7 @@ import { leaderEpoch, nodeId, offset, partitionEpoch } from "../../base/ids.ts";
 import { ErrorCode, NO_TOPIC_ID, readBatchHeader, rewriteBatchOffsets } from "../../wire/index.ts";
 import { LedPartition } from "../replicas/ledPartition.ts";
 import { ReplicaLog, storedBatch } from "../replicas/replicaLog.ts";
-import { partitionFixture } from "../testing/fixtures.ts";
+import { partitionFixture, topicFixture } from "../testing/fixtures.ts";
 import { batchOf, fetchResult, produceResult, TestCluster } from "../testing/testCluster.ts";
 import { acknowledgement } from "./produce.ts";
 
@@ -197,12 +197,18 @@ describe("with too few replicas", () => {
     const first = ledPartition();
     const next = { ...first.metadata, leaderEpoch: leaderEpoch(1) };
     const waits = { leaderEpoch: leaderEpoch(0), lastOffset: offset(0) };
-    const same = new LedPartition(next, 2, first.log, 0, first);
+    const same = new LedPartition(
+      next,
+      topicFixture({}, { minInsyncReplicas: 2 }),
+      first.log,
+      0,
+      first,
+    );
     expect(acknowledgement(same, -1, waits)).toBe(null);
     first.log.raiseHighWatermark(offset(1));
     expect(acknowledgement(same, -1, waits)).toBe(ErrorCode.NONE);
     // If another broker was the leader in between, the records may have been truncated and replaced.
-    const again = new LedPartition(next, 2, first.log, 0);
+    const again = new LedPartition(next, topicFixture({}, { minInsyncReplicas: 2 }), first.log, 0);
     expect(acknowledgement(again, -1, waits)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   });
 
@@ -235,5 +241,5 @@ function ledPartition(): LedPartition {
   const bytes = rewriteBatchOffsets(batchOf(["a"]), offset(0), leaderEpoch(0));
   log.append(storedBatch(readBatchHeader(bytes)!, bytes, 1));
   log.makeDurable(1);
-  return new LedPartition(partitionFixture(), 2, log, 0);
+  return new LedPartition(partitionFixture(), topicFixture({}, { minInsyncReplicas: 2 }), log, 0);
 }

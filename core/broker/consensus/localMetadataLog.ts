@@ -51,6 +51,10 @@ export class LocalMetadataLog implements MetadataLog {
     for (const entry of entriesOf(this.#storage)) this.#state.apply(entry);
   }
 
+  get isApplied(): boolean {
+    return this.#waiting.length === 0;
+  }
+
   propose(command: MetadataCommand): boolean {
     if (!mayPropose(this.#state.metadata, command)) return false;
     const index = ++this.#lastIndex as Index;

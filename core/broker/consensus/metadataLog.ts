@@ -11,6 +11,8 @@ export interface MetadataLog {
   readonly leader: NodeId;
   /** True if this node is the leader and has applied all entries committed in earlier terms. */
   readonly isActiveLeader: boolean;
+  /** True if this node has applied its whole log, so that a leader knows the state that its next command meets. */
+  readonly isApplied: boolean;
   /** The members of the Raft group; empty on a standalone node. */
   readonly confState: ConfState;
   /** The followers to which this leader is sending a snapshot; empty on any other node. */

@@ -11,6 +11,7 @@ function proposer() {
   const log = {
     leader: nodeId(1),
     isActiveLeader: true,
+    isApplied: true,
     restoring: [],
     confState: confStateOf([]),
     propose: (command: MetadataCommand) => {

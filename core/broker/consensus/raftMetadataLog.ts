@@ -37,6 +37,10 @@ export class RaftMetadataLog implements MetadataLog {
     return this.#loop.isActiveLeader;
   }
 
+  get isApplied(): boolean {
+    return this.#state.appliedIndex === this.#loop.raft.lastIndex;
+  }
+
   get confState(): ConfState {
     return this.#loop.confState;
   }

@@ -1,4 +1,6 @@
 import type { ClusterMetadata } from "../../metadata/index.ts";
+import { MIN_ISR } from "../../metadata/minIsr.ts";
+import { PINNED } from "../../metadata/otherOptions.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AdminCommand, AdminRequest, AdminResult } from "../../wire/index.ts";
 import type { BrokerContext } from "../context.ts";
@@ -46,7 +48,10 @@ export class Admin {
         return createPartitions(metadata, command.topic, command.partitionCount);
       case "alterTopic": {
         const { kind: _, topic, ...options } = command;
-        return alterTopic(metadata, topic, options);
+        const hasOrigin = metadata.topics.get(topic)?.otherOptions?.[MIN_ISR] !== undefined;
+        // The minimum becomes the topic's own, even if it equals the inherited one.
+        const pin = hasOrigin && { otherOptions: { [MIN_ISR]: PINNED } };
+        return alterTopic(metadata, topic, { ...options, ...pin });
       }
       case "reassign":
         return reassign(metadata, command.topic, command.partition, command.replicas);

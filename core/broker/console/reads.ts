@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import { unreachable } from "../../base/assert.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId } from "../../base/ids.ts";
@@ -22,6 +23,7 @@ import { hasFullDisk } from "../../metadata/clusterMetadata.ts";
 import { otherEntries } from "../../metadata/otherOptions.ts";
 import { canCommit, majorityOf, votersOf } from "../../metadata/majority.ts";
 import { awaitedByMove } from "../../metadata/moveProgress.ts";
+import { minIsrOf } from "../../metadata/minIsr.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AdminCommand, AdminResponse, AdminResult } from "../../wire/index.ts";
 import { done, rejected } from "../controller/change.ts";
@@ -233,7 +235,7 @@ function partitionInfo(metadata: ClusterMetadata, topic: string, partition: numb
     { name: "leader", value: nodeNameOrNone(leader) },
     { name: "leader epoch", value: leaderEpoch },
     { name: "partition epoch", value: partitionEpoch },
-    { name: "min ISR", value: minIsrOf(metadata, of) },
+    { name: "min ISR", value: neededInSync(metadata, of) },
   ];
   const awaited = awaitedByMove(metadata, of);
   if (awaited !== null) facts.push({ name: "waiting for", value: awaited });
@@ -256,7 +258,7 @@ function isrStatus(metadata: ClusterMetadata, topic: string | null): ChangeStep 
     const condition = conditionOf(metadata, of);
     if (condition === "whole") return [];
     const missing = of.replicas.filter((node) => !inSyncOf(metadata, of).includes(node));
-    return [[...summary(metadata, of), nodeNames(missing), minIsrOf(metadata, of), condition]];
+    return [[...summary(metadata, of), nodeNames(missing), neededInSync(metadata, of), condition]];
   });
   const columns = [...SUMMARY_COLUMNS, "out of sync", "min ISR", "state"];
   return done(conditionCounts(metadata, topic), columns, rows);
@@ -303,7 +305,7 @@ function conditionOf(metadata: ClusterMetadata, of: PartitionMetadata): Conditio
   const inSync = inSyncOf(metadata, of).filter((node) => !hasFullDisk(metadata, node));
   if (of.group === 0) {
     if (of.leader === NO_NODE) return "offline";
-    if (inSync.length < minIsrOf(metadata, of)) return "under min ISR";
+    if (inSync.length < neededInSync(metadata, of)) return "under min ISR";
   } else {
     if (!canCommit(metadata, of, (node) => isAlive(metadata, node))) return "offline";
     if (!canCommit(metadata, of, (node) => inSync.includes(node))) return "under min ISR";
@@ -313,10 +315,10 @@ function conditionOf(metadata: ClusterMetadata, of: PartitionMetadata): Conditio
   return isReassigning(of) ? "being moved" : "whole";
 }
 
-/** Capped at the number of replicas (Kafka: effectiveMinIsr). A Raft group needs a quorum instead. */
-function minIsrOf(metadata: ClusterMetadata, of: PartitionMetadata): number {
-  const { topic, replicas, group } = of;
+/** A Raft group needs a quorum instead of the minimum ISR. */
+function neededInSync(metadata: ClusterMetadata, of: PartitionMetadata): number {
+  const { topic, group } = of;
   if (group !== 0)
     return Math.max(...votersOf(metadata, of).map(({ length }) => majorityOf(length)));
-  return Math.min(metadata.topics.get(topic)?.config.minInsyncReplicas ?? 1, replicas.length);
+  return minIsrOf(required(metadata.topics.get(topic), "A partition must have a topic."), of);
 }

@@ -22,6 +22,7 @@ import type {
   TopicMetadata,
 } from "../../metadata/index.ts";
 import { changedRows, rowsOf } from "../../metadata/table.ts";
+import { settledReplicaCount } from "../../metadata/minIsr.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import { servesRealClients } from "../config.ts";
 import type { BrokerHeartbeatRequest } from "../../wire/index.ts";
@@ -30,6 +31,7 @@ import type { BrokerContext } from "../context.ts";
 import type { Deadline } from "../deadline.ts";
 import { leaderProposed } from "../event.ts";
 import type { Origin } from "../outbox.ts";
+import { minIsrUpdate } from "../topicDefaults.ts";
 import { nextForPartition, preferredLeader } from "./elector.ts";
 import { Placement } from "./placement.ts";
 
@@ -75,11 +77,12 @@ export class Controller {
   /** The metadata that `run` last examined. `#isWaiting` is true if that run had something to propose. */
   #seen: ClusterMetadata | null = null;
   #isWaiting = false;
-  /** The metadata whose changes have been added to the following two sets. */
+  /** The metadata whose changes have been added to the following three sets. */
   #noted = EMPTY_METADATA;
   /** The topics and the partitions that may need a command. `run` examines no others. */
   readonly #unassigned = new Set<string>();
   readonly #unsettled = new Set<PartitionKey>();
+  readonly #minIsrUnchecked = new Set<string>();
   #placement: Placement | undefined;
   /** Topics whose partitions all have replicas assigned. */
   readonly #assigned = new WeakSet<TopicMetadata>();
@@ -130,11 +133,12 @@ export class Controller {
     const metadata = this.#metadata;
     this.#seen = metadata;
     this.#isWaiting = false;
+    this.#noteChanges(metadata);
+    this.#updateMinIsrs(metadata);
     this.#addInitialMembers();
     // This precedes the registration, so that a standalone broker is idle once it is in service.
     this.#raiseMetadataVersion();
     for (const node of metadata.nodes.values()) this.#updateBroker(node);
-    this.#noteChanges(metadata);
     this.#placement = new Placement(metadata, this.#placement);
     this.#assignmentsLeft = CREATIONS_IN_FLIGHT_MAX;
     for (const topic of rowsOf(metadata.topics, this.#unassigned)) {
@@ -148,7 +152,7 @@ export class Controller {
 
   /** A partition's next step depends only on the partition, its topic and the nodes. */
   #noteChanges(metadata: ClusterMetadata): void {
-    const { nodes, topics, partitions } = this.#noted;
+    const { nodes, topics, partitions, dynamicConfigs } = this.#noted;
     this.#noted = metadata;
     const examine = (key: PartitionKey): void => {
       const of = metadata.partitions.get(key);
@@ -158,10 +162,40 @@ export class Controller {
     for (const [name, , topic] of changedRows(topics, metadata.topics)) {
       if (topic === undefined) this.#unassigned.delete(name);
       else this.#unassigned.add(name);
+      this.#minIsrUnchecked.add(name);
       for (const key of partitionKeysOf(topic)) examine(key);
     }
-    for (const [key] of changedRows(partitions, metadata.partitions)) examine(key);
+    for (const [key, before, after] of changedRows(partitions, metadata.partitions)) {
+      examine(key);
+      if (
+        after !== undefined &&
+        (!before || settledReplicaCount(before) !== settledReplicaCount(after))
+      )
+        this.#minIsrUnchecked.add(after.topic);
+    }
+    if (dynamicConfigs !== metadata.dynamicConfigs)
+      for (const name of metadata.topics.keys()) this.#minIsrUnchecked.add(name);
     if (nodes !== metadata.nodes) for (const key of metadata.partitions.keys()) examine(key);
+  }
+
+  /** Makes inherited minimums follow this broker's setting and the replica counts. */
+  #updateMinIsrs(metadata: ClusterMetadata): void {
+    const { config, metadataLog } = this.#context;
+    // An entry that is not applied yet may give the topic its own value, which an update would overwrite.
+    const { isApplied } = metadataLog;
+    let proposalsLeft = CREATIONS_IN_FLIGHT_MAX;
+    for (const name of this.#minIsrUnchecked) {
+      const of = metadata.topics.get(name);
+      const update = of && minIsrUpdate(metadata, of, config);
+      if (!update) {
+        this.#minIsrUnchecked.delete(name);
+        continue;
+      }
+      this.#isWaiting = true;
+      if (!isApplied || proposalsLeft-- === 0) return;
+      const command = { kind: "alterTopic", topic: name, topicId: of.topicId, ...update } as const;
+      this.#propose(`min ISR ${name}`, command, of);
+    }
   }
 
   tick(): void {

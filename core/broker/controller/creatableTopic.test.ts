@@ -51,10 +51,11 @@ describe("a topic in a CreateTopics request", () => {
       assignment: null,
       config: {
         ...DEFAULT_TOPIC_CONFIG,
-        minInsyncReplicas: 1,
+        minInsyncReplicas: 2,
         replicationMode: "isr",
         uncleanLeaderElection: false,
       },
+      otherOptions: { "min.insync.replicas": "majority 2" },
     });
     const configs = [
       { name: "min.insync.replicas", value: "2" },

@@ -3,11 +3,12 @@ import type { NodeId } from "../../base/ids.ts";
 import { isTopicName, memberIds, partitionKey } from "../../metadata/index.ts";
 import type { ClusterMetadata, CreateTopic, TopicMetadata } from "../../metadata/index.ts";
 import { indexBy } from "../../metadata/table.ts";
+import { MIN_ISR } from "../../metadata/minIsr.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type { CreatableTopic } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import { isInternalTopic, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../replicas/internalTopic.ts";
-import { defaultTopicConfig } from "../topicDefaults.ts";
+import { defaultTopicConfig, withDefaultMinIsr } from "../topicDefaults.ts";
 import { TRANSACTION_DEFAULTS } from "../transactions/transactionConfig.ts";
 import { firstReplicasProblem } from "./manualReplicas.ts";
 import { quoted } from "../quoted.ts";
@@ -43,7 +44,7 @@ export function defaultTopic(
   broker: BrokerConfig,
 ): TopicSpec {
   const replicationFactor = Math.min(broker.defaultReplicationFactor, memberIds(metadata).length);
-  return {
+  const spec: TopicSpec = {
     topic,
     partitionCount,
     replicationFactor,
@@ -55,6 +56,7 @@ export function defaultTopic(
     },
     ...(topic === OFFSETS_TOPIC && { groupHash: "absolute" }),
   };
+  return withDefaultMinIsr(spec, broker, replicationFactor);
 }
 
 /** Validates one topic of a CreateTopics request. The error codes match those of Kafka's controller. */
@@ -67,7 +69,8 @@ export function readCreatableTopic(
   const { topic } = requested;
   const problem = nameProblem(topic, metadata);
   if (problem !== null) return problem;
-  const defaults = defaultTopic(topic, defaultPartitionCount(topic, broker), metadata, broker);
+  const partitionCount = defaultPartitionCount(topic, broker);
+  const { otherOptions: _, ...defaults } = defaultTopic(topic, partitionCount, metadata, broker);
   const options = readTopicConfigs(requested.configs, broker, isStrict);
   if ("errorCode" in options) return options;
   const { config } = options;
@@ -84,7 +87,10 @@ export function readCreatableTopic(
     requested.assignments.length > 0
       ? manual(requested, metadata)
       : counts(requested, metadata, defaults);
-  return "errorCode" in shape ? shape : { ...defaults, ...shape, ...options };
+  if ("errorCode" in shape) return shape;
+  const spec = { ...defaults, ...shape, ...options };
+  const hasOwnMinIsr = requested.configs.some(({ name }) => name === MIN_ISR);
+  return hasOwnMinIsr ? spec : withDefaultMinIsr(spec, broker, shape.replicationFactor);
 }
 
 /** Why no topic can be created with this name; null if one can. */

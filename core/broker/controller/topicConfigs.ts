@@ -4,6 +4,7 @@ import { parseOption, valuesText } from "../../metadata/optionValue.ts";
 import { withOtherOptions } from "../../metadata/otherOptionChanges.ts";
 import { otherValuesText, PINNED } from "../../metadata/otherOptions.ts";
 import { parseThrottledReplicas } from "../../metadata/throttledReplicas.ts";
+import { MIN_ISR } from "../../metadata/minIsr.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { CreatableTopic } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
@@ -79,7 +80,7 @@ export function readTopicConfigs(
       config = { ...config, [read.option.field]: read.value };
       const isDefault = read.option.mayBeAltered && read.value === defaults[read.option.field];
       // Without `strictConfigs`, the stored form must remain the one that saved runs were recorded with.
-      if (isDefault && broker.strictConfigs === true) others[name] = PINNED;
+      if ((isDefault || name === MIN_ISR) && broker.strictConfigs === true) others[name] = PINNED;
     }
   }
   const otherOptions = withOtherOptions(undefined, others);

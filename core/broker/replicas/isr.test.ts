@@ -6,7 +6,7 @@ import { ErrorCode, readBatchHeader, rewriteBatchOffsets } from "../../wire/inde
 import type { PartitionsContext } from "../context.ts";
 import { DEFAULT_BROKER_CONFIG } from "../index.ts";
 import { Outbox } from "../outbox.ts";
-import { nodeFixture, partitionFixture } from "../testing/fixtures.ts";
+import { nodeFixture, partitionFixture, topicFixture } from "../testing/fixtures.ts";
 import { batchOf, produceResult, TestCluster } from "../testing/testCluster.ts";
 import { IsrKeeper } from "./isr.ts";
 import { LedPartition } from "./ledPartition.ts";
@@ -116,7 +116,7 @@ describe("a follower rejoins the ISR only when it has", () => {
       isr: [nodeId(1)],
       partitionEpoch: partitionEpoch(5),
     });
-    const led = new LedPartition(metadata, 2, log, 0);
+    const led = new LedPartition(metadata, topicFixture({}, { minInsyncReplicas: 2 }), log, 0);
     const follower = nodeFixture(2, { brokerEpoch: 7, ...of });
     const isr = new IsrKeeper({
       config: { ...DEFAULT_BROKER_CONFIG, id: nodeId(1), peers: [], random: () => 0 },
@@ -176,7 +176,12 @@ test("a single-replica ISR grows again under steady load", () => {
 describe("the maximal ISR (KIP-497)", () => {
   test("that has a lagging follower is canceled once per retry interval", () => {
     const log = { logEndOffset: 4, durableEndOffset: 4, noteChange: () => {} };
-    const partition = new LedPartition(partitionFixture({ isr: [nodeId(1)] }), 2, log as never, 0);
+    const partition = new LedPartition(
+      partitionFixture({ isr: [nodeId(1)] }),
+      topicFixture({}, { minInsyncReplicas: 2 }),
+      log as never,
+      0,
+    );
     partition.proposed([1, 2].map(nodeId), 0);
     const proposedAtUs: number[] = [];
     const clock = { nowUs: 0 };

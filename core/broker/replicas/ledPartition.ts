@@ -1,7 +1,12 @@
 import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { LeaderEpoch, NodeId, Offset } from "../../base/ids.ts";
-import type { PartitionKey, PartitionMetadata } from "../../metadata/clusterMetadata.ts";
+import type {
+  PartitionKey,
+  PartitionMetadata,
+  TopicMetadata,
+} from "../../metadata/clusterMetadata.ts";
+import { minIsrOf } from "../../metadata/minIsr.ts";
 import type { ReplicaLog, TombstoneRemoval } from "./replicaLog.ts";
 
 /** The leader's view of a follower, based on its fetch requests. */
@@ -57,7 +62,8 @@ export class LedPartition {
   readonly epochStartOffset: Offset;
   /** The partition's place in the order of those that the broker leads. */
   rank = 0;
-  #minInsyncReplicas = 0;
+  /** Replaced when the topic is altered. */
+  topic: Pick<TopicMetadata, "config" | "otherOptions">;
   readonly #followers = new Map<NodeId, FollowerProgress>();
   #metadata: PartitionMetadata;
   #proposals: ProposedIsr[] = [];
@@ -65,7 +71,7 @@ export class LedPartition {
   /** `before` is the previous epoch's state, if this broker was the leader then too. */
   constructor(
     metadata: PartitionMetadata,
-    minInsyncReplicas: number,
+    topic: LedPartition["topic"],
     log: ReplicaLog,
     nowUs: number,
     before: LedPartition | null = null,
@@ -76,7 +82,7 @@ export class LedPartition {
     this.leadsSinceEpoch = before?.leadsSinceEpoch ?? metadata.leaderEpoch;
     this.epochStartOffset = before?.epochStartOffset ?? log.logEndOffset;
     this.#metadata = metadata;
-    this.minInsyncReplicas = minInsyncReplicas;
+    this.topic = topic;
     this.#updateFollowers(nowUs);
   }
 
@@ -138,11 +144,7 @@ export class LedPartition {
    * replicas.
    */
   get minInsyncReplicas(): number {
-    return Math.min(this.#minInsyncReplicas, this.#metadata.replicas.length);
-  }
-
-  set minInsyncReplicas(configured: number) {
-    this.#minInsyncReplicas = configured;
+    return minIsrOf(this.topic, this.#metadata);
   }
 
   /** Whether the ISR is smaller than min.insync.replicas, so that writes with acks=all are rejected. */

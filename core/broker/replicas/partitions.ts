@@ -212,7 +212,7 @@ export class Partitions {
       const led = this.#led.get(key);
       if (led === undefined) continue;
       const before = led.minInsyncReplicas;
-      led.minInsyncReplicas = topic.config.minInsyncReplicas;
+      led.topic = topic;
       // A lower minimum may let the high watermark advance.
       if (led.minInsyncReplicas !== before) this.mayCompleteRequests = true;
     }
@@ -312,9 +312,8 @@ export class Partitions {
     } else if (this.#mayHaveLed(earliestIndex) && metadata.replicas.length > 1) {
       this.#ledBeforeRestart.set(key, metadata);
     } else {
-      const { minInsyncReplicas } = topic.config;
       const { nowUs } = this.#clock;
-      const led = new LedPartition(metadata, minInsyncReplicas, log, nowUs, ledBefore);
+      const led = new LedPartition(metadata, topic, log, nowUs, ledBefore);
       led.rank = this.changes.nextRank();
       this.#led.set(key, led);
     }

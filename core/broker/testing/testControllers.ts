@@ -179,6 +179,7 @@ export class TestControllers {
     const partitions = new Partitions(id, new Map(), recovered, () => true, this.clock, out);
     const state = new MetadataState(partitions, out, config.metadataVersion);
     const hasApplied = (): boolean => state.appliedIndex === this.#committed;
+    const isApplied = (): boolean => state.appliedIndex === this.log.length;
     const leader = (): NodeId => this.leader;
     const metadataLog: MetadataLog = {
       get leader() {
@@ -186,6 +187,9 @@ export class TestControllers {
       },
       get isActiveLeader() {
         return leader() === id && hasApplied();
+      },
+      get isApplied() {
+        return isApplied();
       },
       confState: confStateOf(this.#peers),
       restoring: [],

@@ -1,6 +1,13 @@
 import type { NodeId } from "../../base/ids.ts";
 import type { Broker, BrokerInput } from "../../broker/index.ts";
-import { hasQuorum, inSyncOf, isAlive, originOf, partitionKey } from "../../metadata/index.ts";
+import {
+  hasQuorum,
+  inSyncOf,
+  isAlive,
+  minIsrOf,
+  originOf,
+  partitionKey,
+} from "../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
 
 /** The timeout for each of the two waits. This leaves one second of the documented 8 s for closing files. */
@@ -46,8 +53,10 @@ function hasEnoughOtherReplicas({ id, metadata }: Broker): boolean {
       );
       return isNoneAwaited || hasQuorum(metadata, of, (node) => others.includes(node));
     }
-    const { minInsyncReplicas = 1 } = metadata.topics.get(topic)?.config ?? {};
-    return others.length >= Math.min(minInsyncReplicas, replicas.length - 1);
+    const known = metadata.topics.get(topic);
+    return (
+      others.length >= Math.min(known === undefined ? 1 : minIsrOf(known, of), replicas.length - 1)
+    );
   });
 }
 

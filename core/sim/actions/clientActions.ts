@@ -116,7 +116,7 @@ const createTopic: ActionTable<CreateTopicOperation> = {
       (min, max) => `The replication factor must be between ${min} and ${max}.`,
     ),
     ...configFields,
-    minInsyncReplicas: integer(1, NODES_MAX),
+    minInsyncReplicas: optional(integer(1, NODES_MAX)),
     configs: optional({
       ...text((value) => CONFIGS.test(value), "a list of topic options"),
       rule: () =>
@@ -124,9 +124,9 @@ const createTopic: ActionTable<CreateTopicOperation> = {
     }),
     node: optional(node),
   },
-  defaults: { partitionCount: 1, replicationFactor: 3, minInsyncReplicas: 2 },
+  defaults: { partitionCount: 1, replicationFactor: 3 },
   check: (action, { topics, options }) => {
-    const { partitionCount, replicationFactor, minInsyncReplicas, configs } = action;
+    const { partitionCount, replicationFactor, minInsyncReplicas = 1, configs } = action;
     const { initialVoters = options.nodeCount } = options;
     if (
       options.emptyRaftLogs &&

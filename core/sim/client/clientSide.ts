@@ -215,7 +215,6 @@ export interface CreateTopicOperation extends Partial<TopicConfig> {
   readonly topic: string;
   readonly partitionCount: number;
   readonly replicationFactor: number;
-  readonly minInsyncReplicas: number;
   /** Additional Kafka topic options, such as "cleanup.policy=compact segment.bytes=500". */
   readonly configs?: string;
   /** Sends one request to this node, instead of finding the controller and retrying. */

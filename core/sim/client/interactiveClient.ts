@@ -3,6 +3,7 @@ import { NO_NODE, nodeId, offset } from "../../base/ids.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import { wallClockMs } from "../../broker/clock.ts";
 import { partitionKey, TOPIC_OPTIONS } from "../../metadata/index.ts";
+import { MIN_ISR } from "../../metadata/minIsr.ts";
 import { ErrorCode, isRetriable, NO_TOPIC_ID } from "../../wire/index.ts";
 import type {
   AdminResponse,
@@ -499,11 +500,11 @@ function placementOf(
   return { partitionCount: -1, replicationFactor: -1, assignments };
 }
 
-/** Omits options at their default values, except for min.insync.replicas, which every action specifies. */
+/** Omits options at their default values, except for min.insync.replicas, whose default varies. */
 export function configsOf(options: CreateTopicOperation): CreatableTopic["configs"] {
-  const configs = TOPIC_OPTIONS.flatMap(({ field, name, defaultValue, storedSince }) => {
-    const value = options[field] ?? defaultValue;
-    if (value === defaultValue && storedSince !== 1) return [];
+  const configs = TOPIC_OPTIONS.flatMap(({ field, name, defaultValue }) => {
+    const value = options[field];
+    if (value === undefined || (value === defaultValue && name !== MIN_ISR)) return [];
     return [{ name, value: String(value) }];
   });
   for (const word of options.configs?.split(" ") ?? []) {

@@ -4,8 +4,9 @@ import type {
   ClusterMetadata,
   PartitionKey,
   PartitionMetadata,
-  TopicConfig,
+  TopicMetadata,
 } from "../../metadata/index.ts";
+import { minIsrOf } from "../../metadata/minIsr.ts";
 import type { IsrEntries } from "./isrEntries.ts";
 import { moveView } from "./moveView.ts";
 import { Memo } from "../memo.ts";
@@ -31,7 +32,7 @@ export const isInternal = (topic: string): boolean => topic.startsWith("__");
 interface CachedPartition {
   readonly key: PartitionKey;
   readonly partition: PartitionMetadata;
-  readonly config: TopicConfig;
+  readonly topic: TopicMetadata;
   readonly view: Memo<PartitionView>;
   /** One per replica, sorted by node id. */
   readonly logs: readonly { readonly node: NodeId; readonly log: Memo<ReplicaLogView> }[];
@@ -80,7 +81,7 @@ export class PartitionViews {
     const surplus = places[OVERVIEW_MAX]?.partition.topic;
     const fitsOverview = this.#isOverview && (surplus === undefined || isInternal(surplus));
     return places.map((place) => {
-      const { key, partition, config } = place;
+      const { key, partition } = place;
       const showsAll = this.#lookedAt === null || (fitsOverview && !isInternal(partition.topic));
       const leader = byNode.get(partition.leader);
       const proposedIsr = proposedIsrOf(key, leader);
@@ -107,7 +108,7 @@ export class PartitionViews {
       for (const log of replicaLogs) from.push(log);
       const state = { proposedIsr, proposedInEntry, lossCount, readableTo, replicaLogs };
       const make = (): PartitionView => ({
-        ...partitionView(key, partition, config, state),
+        ...partitionView(key, partition, place.topic, state),
         ...(lastChange && { lastChange }),
         ...(move && { move }),
       });
@@ -117,10 +118,10 @@ export class PartitionViews {
 
   #inOrder({ partitions, topics }: ClusterMetadata): readonly CachedPartition[] {
     return [...partitions.values()].sort(byTopicAndPartition).map((partition) => {
-      const { config } = topics.get(partition.topic)!;
+      const topic = topics.get(partition.topic)!;
       const known = this.#known.get(partition);
-      if (known?.config === config) return known;
-      const place = cachedPartition(partition, config);
+      if (known?.topic === topic) return known;
+      const place = cachedPartition(partition, topic);
       this.#known.set(partition, place);
       return place;
     });
@@ -155,12 +156,12 @@ export class PartitionViews {
   }
 }
 
-function cachedPartition(partition: PartitionMetadata, config: TopicConfig): CachedPartition {
-  const { topic, replicas } = partition;
+function cachedPartition(partition: PartitionMetadata, topic: TopicMetadata): CachedPartition {
+  const { replicas } = partition;
   return {
-    key: partitionName(topic, partition.partition),
+    key: partitionName(topic.topic, partition.partition),
     partition,
-    config,
+    topic,
     view: new Memo(),
     logs: replicas.toSorted((a, b) => a - b).map((node) => ({ node, log: new Memo() })),
   };
@@ -179,13 +180,13 @@ interface PartitionState {
 function partitionView(
   name: PartitionKey,
   partition: PartitionMetadata,
-  config: TopicConfig,
+  of: TopicMetadata,
   { proposedIsr, proposedInEntry, lossCount, readableTo, replicaLogs }: PartitionState,
 ): PartitionView {
   const { topic, leader, replicas, isr, group } = partition;
   const alive = replicaLogs.filter((log) => log.alive).map(({ node }) => node);
   const leaderAlive = alive.includes(nodeName(leader));
-  const least = Math.min(config.minInsyncReplicas, replicas.length);
+  const least = minIsrOf(of, partition);
   return {
     name,
     topic,
@@ -202,7 +203,7 @@ function partitionView(
     proposedIsr: proposedIsr?.map(nodeName) ?? null,
     proposedInEntry,
     minInsyncReplicas: least,
-    uncleanElection: config.uncleanLeaderElection,
+    uncleanElection: of.config.uncleanLeaderElection,
     underReplicated: isr.length < replicas.length - partition.addingReplicas.length,
     belowMinIsr: group === 0 && isr.length < least,
     offline: !leaderAlive && !isr.some((member) => alive.includes(nodeName(member))),

@@ -1,4 +1,5 @@
 import { majorityOf } from "../../metadata/majority.ts";
+import { minIsrOf, minIsrOriginOf } from "../../metadata/minIsr.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
 import { newestMetadata, NO_METADATA } from "../cluster/appliedMetadata.ts";
@@ -85,7 +86,8 @@ export function findPartition(past: Past, name: string): Partition | null {
   // Commands that were dropped from the history are inferred from the current state.
   const current = metadata.partitions.get(name);
   let replicas = past.keeps("control") ? undefined : current?.replicas;
-  let minIsr = metadata.topics.get(place.topic)?.config.minInsyncReplicas ?? 1;
+  const known = metadata.topics.get(place.topic);
+  let minIsr = known?.config.minInsyncReplicas ?? 1;
   let isrChanges: Change<"isrChanged">[] = [];
   let leaderChanges: Change<"partitionLeaderChanged">[] = [];
   let target = replicas;
@@ -143,7 +145,10 @@ export function findPartition(past: Past, name: string): Partition | null {
     name,
     replicas,
     isMoving,
-    minIsr: Math.min(minIsr, replicas.length),
+    minIsr:
+      known && current && minIsrOriginOf(known) === "majority"
+        ? minIsrOf(known, current)
+        : Math.min(minIsr, replicas.length),
     group,
     isrChanges,
     leaderChanges,

@@ -159,7 +159,7 @@ export const lesson: Lesson = {
   ],
   takeaway: {
     text: "With `acks=all`, `min.insync.replicas` trades availability for durability.",
-    note: "Kafka’s default is 1, and 2 is typical with three replicas. Older Kafka releases made [d] readable even below the minimum.",
+    note: "Kafka’s default is 1, and Chronik’s a majority of the replicas. Older Kafka releases made [d] readable even below the minimum.",
     source: "Kafka documentation, min.insync.replicas",
     href: "https://kafka.apache.org/documentation/#topicconfigs_min.insync.replicas",
   },

@@ -50,7 +50,7 @@ describe("typed phrases", () => {
     expect(readPhrase("create topic payments 6 partitions", pageWith())?.does).toEqual([
       {
         kind: "intent",
-        intent: topic({ partitionCount: 6, replicationFactor: 3, minInsyncReplicas: 2 }),
+        intent: topic({ partitionCount: 6, replicationFactor: 3 }),
       },
     ]);
     expect(

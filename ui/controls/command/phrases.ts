@@ -243,7 +243,7 @@ function readTopic(groups: Groups, { world }: PageState): PhraseCommand {
       topic,
       partitionCount,
       replicationFactor,
-      minInsyncReplicas: Number(minIsr ?? Math.max(1, replicationFactor - 1)),
+      ...(minIsr !== undefined && { minInsyncReplicas: Number(minIsr) }),
       replicationMode: raft === undefined ? "isr" : "raft",
       uncleanLeaderElection: false,
     }),

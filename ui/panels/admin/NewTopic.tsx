@@ -19,7 +19,10 @@ export function NewTopic() {
   const [topic, setTopic] = useState("payments");
   const [partitionCount, setPartitionCount] = useState(6);
   const [replicationFactor, setReplicationFactor] = useState(3);
-  const [config, setConfig] = useState({ ...DEFAULT_TOPIC_CONFIG, minInsyncReplicas: 2 });
+  // Only the options that the user has changed are sent, so that the others keep following their defaults.
+  const [config, setConfig] = useState<Partial<typeof DEFAULT_TOPIC_CONFIG>>({});
+  const minInsyncReplicas = Math.floor(replicationFactor / 2) + 1;
+  const shown = { ...DEFAULT_TOPIC_CONFIG, minInsyncReplicas, ...config };
   return (
     <FieldForm
       label="New topic"
@@ -55,7 +58,7 @@ export function NewTopic() {
         <OptionField
           key={option.field}
           option={option}
-          value={config[option.field]}
+          value={shown[option.field]}
           onChange={(value) => setConfig({ ...config, [option.field]: value })}
         />
       ))}

@@ -162,8 +162,7 @@ function NoTopics({ canCreate }: { readonly canCreate: boolean }): ReactNode {
       Object.values(world?.nodes ?? {}).filter(({ membership }) => membership === "voter").length,
   );
   const replicationFactor = Math.max(1, Math.min(3, voters));
-  const minInsyncReplicas = Math.max(1, replicationFactor - 1);
-  const topic = { topic: "orders", partitionCount: 3, replicationFactor, minInsyncReplicas };
+  const topic = { topic: "orders", partitionCount: 3, replicationFactor };
   return (
     <p className="board-empty">
       No topics yet.

@@ -108,6 +108,7 @@ export default {
   "broker-read-only": alter(ofBroker("1"), SET, { "num.partitions": "2" }),
   "other-broker": alter(ofBroker("2"), DELETE, { [RATE]: null }),
   "broker-min-isr": [
+    alone,
     alter(ofBroker("1"), SET, { [MIN_ISR]: "2" }),
     alter(ofBroker(""), DELETE, { [MIN_ISR]: null }),
   ],

@@ -125,12 +125,16 @@ export const alterConfigs: Operation = (_, draw) => {
   return [send(api, draw.version(api), body), settle];
 };
 
-export const describeConfigs: Operation = (_, draw) =>
-  send("DescribeConfigs", draw.version("DescribeConfigs"), {
+export const describeConfigs: Operation = (_, draw) => {
+  const includeSynonyms = draw.oneIn(2);
+  // The last synonym of min.insync.replicas is its default, which differs deliberately.
+  const names = CONFIG_NAMES.filter((name) => !includeSynonyms || name !== "min.insync.replicas");
+  return send("DescribeConfigs", draw.version("DescribeConfigs"), {
     resources: draw.topics().map((resourceName) => ({
       resourceType: TOPIC_RESOURCE,
       resourceName,
-      configurationKeys: draw.some(CONFIG_NAMES, 8),
+      configurationKeys: draw.some(names, 8),
     })),
-    includeSynonyms: draw.oneIn(2),
+    includeSynonyms,
   });
+};

@@ -3,6 +3,7 @@ import { groupBy } from "../../../core/base/groupBy.ts";
 import type { Index } from "../../../core/base/ids.ts";
 import { decodeCommand } from "../../../core/metadata/index.ts";
 import type { MetadataCommand, PartitionMetadata } from "../../../core/metadata/index.ts";
+import { minIsrOf } from "../../../core/metadata/minIsr.ts";
 import type { RequestRecord } from "../../../core/sim/client/history.ts";
 import { ErrorCode } from "../../../core/wire/index.ts";
 import { ANY_NODE, areSame, has, nameOf } from "../ground.ts";
@@ -98,11 +99,11 @@ export const areAll = (subject: number | readonly string[], names: readonly stri
 const isShort = ({ isr, replicas, addingReplicas }: PartitionMetadata): boolean =>
   isr.length < replicas.length - addingReplicas.length;
 
-const minIsrOf = (g: Ground, { topic }: PartitionMetadata): number =>
-  g.metadata!.topics.get(topic)!.config.minInsyncReplicas;
+const minimumOf = (g: Ground, one: PartitionMetadata): number =>
+  minIsrOf(g.metadata!.topics.get(one.topic)!, one);
 
 const isBelowMin = (g: Ground, one: PartitionMetadata): boolean =>
-  one.group === 0 && one.isr.length < Math.min(minIsrOf(g, one), one.replicas.length);
+  one.group === 0 && one.isr.length < minimumOf(g, one);
 
 const lacksQuorum = (g: Ground, one: PartitionMetadata): boolean =>
   one.group !== 0 &&
@@ -242,7 +243,7 @@ export const PARTITION_CLAIMS: readonly Claim[] = [
     ),
   ),
   state("<W> has <D> in-sync replicas? and needs <D>", (g, name, size, needed) =>
-    g.inPartition(name, (one) => one.isr.length === size && minIsrOf(g, one) === needed),
+    g.inPartition(name, (one) => one.isr.length === size && minimumOf(g, one) === needed),
   ),
   state("^Why is <W> below min ISR", (g, name) => g.inPartition(name, (one) => isBelowMin(g, one))),
   listed("below min ISR", isBelowMin),

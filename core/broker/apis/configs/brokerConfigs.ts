@@ -1,5 +1,6 @@
 import { OTHER_OPTIONS, TOPIC_OPTIONS } from "../../../metadata/index.ts";
 import type { OtherOption, TopicOption } from "../../../metadata/index.ts";
+import { MIN_ISR } from "../../../metadata/minIsr.ts";
 import { ConfigType } from "../../../wire/index.ts";
 import { defaultOptions } from "../../cleaning/topicCleaning.ts";
 import { DEFAULT_BROKER_CONFIG } from "../../config.ts";
@@ -397,6 +398,7 @@ function timingOption(
 function topicDefaultOptions(topicOption: TopicOption | OtherOption): TopicDefaultOption[] {
   const names = BROKER_SYNONYMS[topicOption.name] ?? [];
   if (ROWS.some(({ name }) => name === names[0])) return [];
+  const unset = topicOption.name === MIN_ISR ? "; if unset, a majority of their replicas" : "";
   // log.flush.scheduler.interval.ms is mainly the interval of a task that this broker does not have.
   return names
     .filter((name) => !name.includes(".scheduler."))
@@ -405,7 +407,7 @@ function topicDefaultOptions(topicOption: TopicOption | OtherOption): TopicDefau
       return {
         name,
         type: isHours ? INT : configTypeOf(topicOption),
-        meaning: `The default ${topicOption.name} of topics${isHours ? ", in hours" : ""}`,
+        meaning: `The default ${topicOption.name} of topics${isHours ? ", in hours" : unset}`,
         topicOption,
         factor: isHours ? MS_PER_HOUR : 1,
       };

@@ -8,11 +8,12 @@ import type {
 } from "../../../metadata/index.ts";
 import { areOptionsSet } from "../../../metadata/otherOptionChanges.ts";
 import { PINNED } from "../../../metadata/otherOptions.ts";
+import { MIN_ISR, minIsrOriginOf } from "../../../metadata/minIsr.ts";
 import type { BrokerConfig } from "../../config.ts";
 import { alterTopic } from "../../console/topicChanges.ts";
 import { done, proposing, waiting } from "../../controller/change.ts";
-import type { Change } from "../../controller/change.ts";
-import { defaultTopicConfig } from "../../topicDefaults.ts";
+import type { Change, ChangeStep } from "../../controller/change.ts";
+import { defaultTopicConfig, minIsrUpdate } from "../../topicDefaults.ts";
 
 const ALTERABLE = TOPIC_OPTIONS.filter(({ mayBeAltered }) => mayBeAltered);
 
@@ -58,7 +59,8 @@ export function configureResource(
 
 /**
  * Topics store their `TOPIC_OPTIONS`, so a new default is first written to those that inherit it. In this
- * order, repeating an interrupted request completes it.
+ * order, repeating an interrupted request completes it. An inherited minimum ISR comes last, because the
+ * controller derives it from the committed default.
  */
 export function configureBroker(
   metadata: ClusterMetadata,
@@ -74,6 +76,7 @@ export function configureBroker(
   let topics = [...metadata.topics.values()].flatMap((topic) =>
     moved.flatMap(({ name: option, field }) => {
       if (topic.otherOptions?.[option] === PINNED || from[field] === to[field]) return [];
+      if (option === MIN_ISR && minIsrOriginOf(topic) !== null) return [];
       const value = topic.config[field];
       if (value === from[field]) return alterTopic(metadata, topic.topic, { [field]: to[field] });
       const pin = { otherOptions: { [option]: PINNED } };
@@ -84,10 +87,21 @@ export function configureBroker(
   return (current) => {
     const steps = topics.map((change) => change(current));
     topics = topics.filter((_, at) => steps[at]?.kind === "waiting");
-    if (topics.length === 0) return last(current);
-    const proposals = steps.flatMap((step) => (step.kind === "waiting" ? step.proposals : []));
-    return waiting("The new default is not committed for all topics yet.", proposals);
+    if (topics.length > 0) return afterAll(steps);
+    const step = last(current);
+    if (step.kind === "waiting" || before[MIN_ISR] === after[MIN_ISR]) return step;
+    // A controller of release 0.8.0 would not update these topics.
+    const updates = [...current.topics.values()].flatMap((topic) => {
+      const update = minIsrUpdate(current, topic, broker);
+      return update === null ? [] : alterTopic(current, topic.topic, update)(current);
+    });
+    return updates.length === 0 ? step : afterAll(updates);
   };
+}
+
+function afterAll(steps: readonly ChangeStep[]): ChangeStep {
+  const proposals = steps.flatMap((step) => (step.kind === "waiting" ? step.proposals : []));
+  return waiting("The new default is not committed for all topics yet.", proposals);
 }
 
 function changesBetween(

@@ -1,6 +1,8 @@
-import { required } from "../../../base/assert.ts";
 import { dynamicConfigsOf } from "../../../metadata/dynamicConfigs.ts";
+import { memberIds } from "../../../metadata/index.ts";
 import type { ClusterMetadata, OtherOptions } from "../../../metadata/index.ts";
+import { majorityOf } from "../../../metadata/majority.ts";
+import { MIN_ISR } from "../../../metadata/minIsr.ts";
 import { ConfigSource } from "../../../wire/index.ts";
 import type { DescribedConfig } from "../../../wire/index.ts";
 import { DEFAULT_BROKER_CONFIG, KAFKA_DEFAULTS } from "../../config.ts";
@@ -14,7 +16,6 @@ export type Synonym = DescribedConfig["synonyms"][number];
 /** The values of a broker's configs from each source, in order of precedence. */
 export type ConfigLayers = readonly (readonly [ConfigSource, OtherOptions])[];
 
-const MIN_ISR = "min.insync.replicas";
 const SPELLINGS = Object.values(BROKER_SYNONYMS);
 const STRICT_DEFAULTS = { ...DEFAULT_BROKER_CONFIG, ...KAFKA_DEFAULTS };
 
@@ -32,20 +33,20 @@ export function configLayers(config: BrokerConfig, metadata: ClusterMetadata): C
     // Unlike the setting log.segment.bytes, the field `segmentBytesMax` does not change the default of topics.
     const isInferred =
       (config.properties === undefined || !isSettable(option)) && name !== "log.segment.bytes";
-    if (isInferred && !isDynamic && name === names[0] && value !== null && value !== byDefault) {
+    const isSet =
+      name === MIN_ISR ? config.topicDefaults?.[name] !== undefined : value !== byDefault;
+    if (isInferred && !isDynamic && name === names[0] && value !== null && isSet) {
       given[name] = value;
     }
     // A default can depend on other settings, so prefer the value that is in effect.
     const shown = isDynamic || names.some((one) => one in given) ? byDefault : value;
     if (name === names.at(-1) && shown !== null) defaults[name] = shown;
   }
-  // Since KIP-966, a Kafka cluster always has a cluster-wide value of min.insync.replicas.
-  const initial = config.strictConfigs === true && {
-    [MIN_ISR]: given[MIN_ISR] ?? required(defaults[MIN_ISR], "min.insync.replicas has a default."),
-  };
+  const replicaCount = Math.min(config.defaultReplicationFactor, memberIds(metadata).length);
+  defaults[MIN_ISR] = String(majorityOf(replicaCount));
   return [
     [ConfigSource.DYNAMIC_BROKER, ofBroker],
-    [ConfigSource.DYNAMIC_DEFAULT_BROKER, { ...initial, ...ofCluster }],
+    [ConfigSource.DYNAMIC_DEFAULT_BROKER, ofCluster],
     [ConfigSource.STATIC_BROKER, given],
     [ConfigSource.DEFAULT, defaults],
   ];

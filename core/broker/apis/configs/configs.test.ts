@@ -135,7 +135,10 @@ describe("AlterConfigs", () => {
     expect(alter(cluster, { "segment.ms": "5000" })).toBe(ErrorCode.NONE);
     expect(configOf(cluster, "segment.ms").value).toBe("5000");
     expect(configOf(cluster, "retention.ms").configSource).toBe(ConfigSource.DEFAULT);
-    expect(configOf(cluster, "min.insync.replicas").value).toBe("1");
+    expect(configOf(cluster, "min.insync.replicas")).toMatchObject({
+      value: "2",
+      configSource: ConfigSource.DEFAULT,
+    });
   });
 
   test("changes nothing with validateOnly", () => {
@@ -215,7 +218,10 @@ describe("IncrementalAlterConfigs", () => {
     expect(incrementally(cluster, "min.insync.replicas", DELETE)).toBe(ErrorCode.NONE);
     expect(incrementally(cluster, "constructor", DELETE)).toBe(ErrorCode.NONE);
     expect(configOf(cluster, "retention.ms").configSource).toBe(ConfigSource.DEFAULT);
-    expect(configOf(cluster, "min.insync.replicas").value).toBe("1");
+    expect(configOf(cluster, "min.insync.replicas")).toMatchObject({
+      value: "2",
+      configSource: ConfigSource.DEFAULT,
+    });
   });
 
   test.each([

@@ -7,6 +7,8 @@ import type {
   TopicOption,
 } from "../../../metadata/index.ts";
 import { canonicalText } from "../../../metadata/otherOptions.ts";
+import { majorityOf } from "../../../metadata/majority.ts";
+import { MIN_ISR, minIsrOriginOf } from "../../../metadata/minIsr.ts";
 import { ConfigSource } from "../../../wire/index.ts";
 import type { DescribedConfig } from "../../../wire/index.ts";
 import { defaultOptions, internalOptions } from "../../cleaning/topicCleaning.ts";
@@ -15,21 +17,26 @@ import type { Configured } from "../../controller/topicConfigs.ts";
 import { defaultTopicConfig } from "../../topicDefaults.ts";
 import { BROKER_SYNONYMS } from "../../brokerSynonyms.ts";
 import { configLayers, described, synonymsOf, findSynonyms } from "./configLayers.ts";
-import type { ConfigLayers } from "./configLayers.ts";
+import type { ConfigLayers, Synonym } from "./configLayers.ts";
 import { configTypeOf } from "./configType.ts";
 
-type Topic = Configured & Pick<TopicMetadata, "topic">;
+type Topic = Configured & Pick<TopicMetadata, "topic" | "replicationFactor">;
 
 /** The configs that are set on the topic itself, as text. */
 export function ownConfigs(
-  { config, otherOptions }: Configured,
+  topic: Configured,
   broker: Pick<BrokerConfig, "topicDefaults">,
 ): Map<string, string> {
+  const { config, otherOptions } = topic;
   const own = new Map(Object.entries(otherOptions ?? {}));
   const defaults = defaultTopicConfig(broker);
   for (const { name, field } of TOPIC_OPTIONS) {
     if (own.has(name) || config[field] !== defaults[field]) own.set(name, String(config[field]));
   }
+  if (minIsrOriginOf(topic) !== null) own.delete(MIN_ISR);
+  // A minimum of 1 that an earlier release stored by default now differs from the default.
+  else if (broker.topicDefaults?.[MIN_ISR] === undefined)
+    own.set(MIN_ISR, String(config.minInsyncReplicas));
   return own;
 }
 
@@ -55,7 +62,8 @@ export function describeTopicConfigs(
     const synonyms = [
       ...(own.has(name) ? [{ name, value, source: ConfigSource.TOPIC }] : []),
       ...(ofBroker === undefined ? [] : synonymsOf(layers, ofBroker)),
-    ].map((synonym) => {
+    ].flatMap((synonym) => {
+      if (name === MIN_ISR) return minIsrSynonym(topic, synonym);
       // The default of log.segment.bytes only limits the size of files; topics keep Kafka's default.
       const isLimit = name === "segment.bytes" && synonym.source === ConfigSource.DEFAULT;
       return isLimit ? { ...synonym, value: String(option.defaultValue) } : synonym;
@@ -77,6 +85,14 @@ export function describeTopicConfigs(
       return describe(option, value, option.hasEffect ? null : "Has no effect on this broker.");
     }),
   ];
+}
+
+/** The majority depends on the topic, and applies until the controller has seen a setting that this broker has. */
+function minIsrSynonym(topic: Topic, synonym: Synonym): Synonym[] {
+  const isMajority = minIsrOriginOf(topic) === "majority";
+  if (synonym.source !== ConfigSource.DEFAULT) return isMajority ? [] : [synonym];
+  const value = isMajority ? topic.config.minInsyncReplicas : majorityOf(topic.replicationFactor);
+  return [{ ...synonym, value: String(value) }];
 }
 
 /** The configs for a CreateTopics response, where Kafka counts every spelling of a broker config as a source. */

@@ -6,7 +6,6 @@ import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/inte
 import { configResourceNames } from "../../../metadata/dynamicConfigs.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { TopicMetadata } from "../../../metadata/index.ts";
-import { otherEntries } from "../../../metadata/otherOptions.ts";
 import { decodeSubscription } from "../../../sim/client/consumerProtocol.ts";
 import type { World } from "../../../sim/index.ts";
 import { ConfigResourceType, ErrorCode } from "../../../wire/index.ts";
@@ -302,11 +301,7 @@ function hasSameShape(a: TopicMetadata, b: TopicMetadata): boolean {
 }
 
 function hasSameConfigs(a: TopicMetadata, b: TopicMetadata): boolean {
-  const valuesOf = ({ config, otherOptions }: TopicMetadata) => [
-    config,
-    otherEntries(otherOptions),
-  ];
-  return isDeepStrictEqual(valuesOf(a), valuesOf(b));
+  return isDeepStrictEqual(ownConfigs(a, {}), ownConfigs(b, {}));
 }
 
 function creatableConfigs(topic: TopicMetadata): CreatableTopic["configs"] {

@@ -9,6 +9,7 @@ import { isInternalTopic, OFFSETS_TOPIC } from "../../../broker/replicas/interna
 import { memberIds, partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionKey, TopicMetadata } from "../../../metadata/index.ts";
 import { majorityOf, votersOf } from "../../../metadata/majority.ts";
+import { minIsrOf } from "../../../metadata/minIsr.ts";
 import type { World } from "../../../sim/index.ts";
 import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
 import { suggest } from "../../terminal/suggest.ts";
@@ -86,8 +87,8 @@ export function toLeader(
     const known = metadataOf(world).partitions.get(key);
     if (known === undefined) throw new NotYet(`${key} has no replicas yet.`);
     const { replicas, leaderEpoch } = known;
-    const { replicationMode, minInsyncReplicas } = current.config;
-    const inSyncMin = needsReplicas ? Math.min(minInsyncReplicas, replicas.length) : 1;
+    const { replicationMode } = current.config;
+    const inSyncMin = needsReplicas ? minIsrOf(current, known) : 1;
     const [nodes = [], ...others] =
       replicationMode === "raft" ? votersOf(metadataOf(world), known) : [replicas];
     const needed = replicationMode === "raft" ? majorityOf(nodes.length) : inSyncMin;

@@ -15,7 +15,7 @@ export interface TopicOptions {
   readonly partitions?: number;
   /** Default: 3, or the number of brokers if there are fewer. */
   readonly replicationFactor?: number;
-  /** Writes with acks=all need this many in-sync replicas. Default: 2, or 1 with a single replica. */
+  /** Writes with acks=all need this many in-sync replicas. Default: the brokers' setting, or a majority. */
   readonly minInsyncReplicas?: number;
   /**
    * Kafka's topic configs, such as `{ "cleanup.policy": "compact", "retention.ms": 500 }`. A string of
@@ -81,7 +81,6 @@ export function createTopicAction(
   const {
     partitions = defaultPartitions,
     replicationFactor = Math.min(3, brokerCount),
-    minInsyncReplicas = Math.min(2, replicationFactor),
     ...config
   } = chosen as Omit<TopicOptions, "configs" | "partitionCount">;
   if (replicationFactor > brokerCount) {
@@ -89,6 +88,7 @@ export function createTopicAction(
       `${where}: The replication factor must be between 1 and the number of brokers (${brokerCount}), got ${replicationFactor}.`,
     );
   }
+  const { minInsyncReplicas = 1 } = config;
   if (minInsyncReplicas > replicationFactor) {
     throw new TypeError(
       `${where}: minInsyncReplicas must be between 1 and the replication factor (${replicationFactor}), not ${minInsyncReplicas}.`,
@@ -99,7 +99,6 @@ export function createTopicAction(
     topic,
     partitionCount: partitions,
     replicationFactor,
-    minInsyncReplicas,
     ...config,
     ...(others.length > 0 && { configs: others.join(" ") }),
   };

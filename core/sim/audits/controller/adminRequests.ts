@@ -12,10 +12,10 @@ import { ADMIN_RESPONSES, REQUESTS_ANSWERED } from "../../checkers/rules.ts";
 import { expectationsOf, outcomesOf } from "./expectations.ts";
 import type { Expectation, Outcome } from "./expectations.ts";
 import type { Sessions } from "./sessions.ts";
-import { isDefaultTopic } from "./topicSpecs.ts";
+import { isDefaultTopic, isMinIsrUpdate } from "./topicSpecs.ts";
 import type { Watch } from "./watch.ts";
 
-/** Only a request may cause these commands, except that a broker creates some topics on first use. */
+/** Only a request may cause these commands, except for topics created on first use and inherited minimums. */
 const REQUESTED_KINDS: readonly MetadataCommand["kind"][] = [
   "createTopic",
   "deleteTopic",
@@ -85,6 +85,7 @@ export class AdminRequests {
     for (const command of watch.commands) {
       if (!REQUESTED_KINDS.includes(command.kind) || !("topic" in command)) continue;
       if (this.explain(command) || isDefaultTopic(command, broker)) continue;
+      if (isMinIsrUpdate(command, broker)) continue;
       const text = `proposed ${command.kind} for ${command.topic} in a form that no valid request asked for`;
       watch.fail(ADMIN_RESPONSES, text);
     }

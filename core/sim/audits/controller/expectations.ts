@@ -34,6 +34,7 @@ import type {
 } from "../../../wire/index.ts";
 import { canCommit, possibleVoters } from "../../../metadata/majority.ts";
 import { metadataVersionOf } from "../../../metadata/metadataVersion.ts";
+import { MIN_ISR, minIsrOriginOf } from "../../../metadata/minIsr.ts";
 import type { Sessions } from "./sessions.ts";
 import {
   areDistinctMembers,
@@ -375,7 +376,9 @@ function alteration(
     asksFor: (command) => command.kind === "alterTopic" && command.topic === topic,
     isDone({ topics }) {
       const known = topics.get(topic);
-      const names = Object.keys(known?.otherOptions ?? {});
+      const isInherited = (name: string): boolean =>
+        name === MIN_ISR && minIsrOriginOf(known!) !== null;
+      const names = Object.keys(known?.otherOptions ?? {}).filter((name) => !isInherited(name));
       omitted = (omitted ?? names).filter((name) => names.includes(name) && !wanted.has(name));
       if (known === undefined || (isWhole && omitted.length > 0)) return false;
       const defaults = config.topicDefaults === topicDefaults ? config : null;

@@ -25,6 +25,8 @@ import type {
 } from "../../../metadata/index.ts";
 import { parseOption } from "../../../metadata/optionValue.ts";
 import { PINNED } from "../../../metadata/otherOptions.ts";
+import { majorityOf } from "../../../metadata/majority.ts";
+import { MIN_ISR, minIsrOriginOf } from "../../../metadata/minIsr.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type { CreatableTopic } from "../../../wire/index.ts";
 
@@ -79,11 +81,14 @@ export function conflictWith(configs: Configs, kept: object, broker: BrokerConfi
 
 /** Whether the topic has a config's value. `broker` is null if its defaults have changed meanwhile. */
 export function hasConfig(
-  { config, otherOptions }: Configured,
+  topic: Configured,
   name: string,
   value: string | null | undefined,
   broker: BrokerConfig | null,
 ): boolean {
+  const { config, otherOptions } = topic;
+  if (name === MIN_ISR && (value === undefined) !== (minIsrOriginOf(topic) !== null)) return false;
+  if (name === MIN_ISR && value === undefined) return true;
   const field = TOPIC_OPTIONS.find((one) => one.name === name)?.field;
   if (field === undefined) return new Map(Object.entries(otherOptions ?? {})).get(name) === value;
   if (broker === null) return value === undefined || String(config[field]) === value;
@@ -166,8 +171,26 @@ export function isCreationOf(command: CreateTopic, one: CreatableTopic, broker: 
     one.assignments.every(
       (to) => command.assignment?.[to.partition]?.join() === to.brokerIds.join(),
     ) &&
+    (configs.has(MIN_ISR) ||
+      command.config.minInsyncReplicas ===
+        Number(config.topicDefaults?.[MIN_ISR] ?? majorityOf(command.replicationFactor))) &&
     (command.groupHash !== undefined) === (one.topic === OFFSETS_TOPIC) &&
     names.every((name) => hasConfig(command, name, configs.get(name), config))
+  );
+}
+
+/** Whether a command only replaces an inherited minimum ISR with another. */
+export function isMinIsrUpdate(command: MetadataCommand, { metadata }: Broker): boolean {
+  if (command.kind !== "alterTopic") return false;
+  const { kind: _, topic, topicId, minInsyncReplicas = 0, otherOptions, ...others } = command;
+  const known = metadata.topics.get(topic);
+  const entry = otherOptions?.[MIN_ISR];
+  if (known?.topicId !== topicId || typeof entry !== "string") return false;
+  const config = { ...known.config, minInsyncReplicas };
+  return (
+    Object.keys({ ...others, ...otherOptions }).length === 1 &&
+    minIsrOriginOf(known) !== null &&
+    minIsrOriginOf({ config, otherOptions: { [MIN_ISR]: entry } }) !== null
   );
 }
 

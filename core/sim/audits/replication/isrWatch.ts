@@ -4,6 +4,7 @@ import type { Broker } from "../../../broker/index.ts";
 import { waitsPerFullFetch } from "../../../broker/replicas/fullFetches.ts";
 import type { LedPartition, ProposedIsr } from "../../../broker/replicas/ledPartition.ts";
 import type { PartitionMetadata } from "../../../metadata/index.ts";
+import { minIsrOf } from "../../../metadata/minIsr.ts";
 import type { FetchPartition } from "../../../wire/index.ts";
 import type { Rule } from "../../checkers/checker.ts";
 import {
@@ -281,9 +282,8 @@ export class IsrWatch {
   }
 
   get #minIsr(): number {
-    const { topic, replicas } = this.led.metadata;
-    const configured = this.#broker.metadata.topics.get(topic)?.config.minInsyncReplicas ?? 0;
-    return Math.min(configured, replicas.length);
+    const topic = this.#broker.metadata.topics.get(this.led.metadata.topic);
+    return topic === undefined ? 0 : minIsrOf(topic, this.led.metadata);
   }
 
   #report(text: string, rule: Rule = HIGH_WATERMARK_WAITS): void {

@@ -4,6 +4,7 @@ import type { Broker, ReplicaLog } from "../../../broker/index.ts";
 import { partitionKey, withTopicNames } from "../../../metadata/clusterMetadata.ts";
 import { blockingDisks } from "../../../metadata/diskShortage.ts";
 import type { ClusterMetadata, PartitionKey } from "../../../metadata/index.ts";
+import { minIsrOf } from "../../../metadata/minIsr.ts";
 import { decodeRecordBatch, ErrorCode, errorName, readBatchHeader } from "../../../wire/index.ts";
 import type { BatchHeader, ProducePartition, ProduceRequest } from "../../../wire/index.ts";
 import type {
@@ -134,9 +135,10 @@ function judgeBatch(
   }
   if (log.producers.states.get(header.producerId)?.marker) return null;
   const expected = isLeader ? outcomeOf(broker, log, header) : ErrorCode.NOT_LEADER_OR_FOLLOWER;
-  const { isr = [], replicas = [] } = led?.metadata ?? {};
-  const minimum = metadata.topics.get(log.topic)?.config.minInsyncReplicas ?? 0;
-  const isUnderMinIsr = acks === -1 && isr.length < Math.min(minimum, replicas.length);
+  const { isr = [] } = led?.metadata ?? {};
+  const known = metadata.topics.get(log.topic);
+  const isUnderMinIsr =
+    acks === -1 && isr.length < (known && led ? minIsrOf(known, led.metadata) : 0);
   const uncommittedBytes = log.bytesBetween(log.highWatermark, log.logEndOffset);
   const mayBeAhead =
     config.uncommittedBytesMax !== undefined &&

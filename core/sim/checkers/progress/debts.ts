@@ -28,6 +28,7 @@ import {
   WRITES_ACKNOWLEDGED,
 } from "../rules.ts";
 import { throttledRate } from "../../../metadata/throttleLimits.ts";
+import { minIsrOf } from "../../../metadata/minIsr.ts";
 import { replicationTimeoutUs } from "../../../broker/timeouts.ts";
 import { isEnding } from "../../../broker/transactions/transitions.ts";
 
@@ -132,8 +133,7 @@ export class Debts {
       const { topic, leader, replicas, group } = of;
       if (!isUp(leader)) return false;
       if (group > 0) return hasQuorum(metadata, of, (node) => isUp(node) && !this.#slow.has(node));
-      const { minInsyncReplicas } = topics.get(topic)!.config;
-      return replicas.filter(isUp).length >= Math.min(minInsyncReplicas, replicas.length);
+      return replicas.filter(isUp).length >= minIsrOf(topics.get(topic)!, of);
     });
   }
 
@@ -281,8 +281,8 @@ export class Debts {
       else if (known < highWatermark)
         add(id, `'s high watermark of ${key} has stayed at ${known}, below its leader's,`);
     }
-    const minIsr = leader.metadata.topics.get(partition.topic)?.config.minInsyncReplicas ?? 0;
-    if (highWatermark < logEndOffset && isr.length >= Math.min(minIsr, partition.replicas.length))
+    const topic = leader.metadata.topics.get(partition.topic);
+    if (highWatermark < logEndOffset && isr.length >= (topic ? minIsrOf(topic, partition) : 0))
       this.#add(`Offset ${highWatermark} of ${key} has not been committed`, {
         partition: key,
         position: highWatermark,

@@ -2,6 +2,7 @@ import type { NodeId } from "../../../base/ids.ts";
 import type { Broker, BrokerConfig } from "../../../broker/index.ts";
 import { isReassigning, originOf, targetOf } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
+import { minIsrOf, minIsrOriginOf } from "../../../metadata/minIsr.ts";
 import { names, writePathOf } from "./writePath.ts";
 import type { WritePath } from "./writePath.ts";
 
@@ -82,8 +83,10 @@ export class PartitionAvailability {
     this.outage = continued(this.outage, isOwnFault ? null : (obstacle ?? stall));
     this.weakness = continued(this.weakness, this.#weaknessOf(sample, of, path));
     // As in Kafka, the minimum is capped at the number of replicas, so adding one raises it.
-    const { minInsyncReplicas } = metadata.topics.get(of.topic)!.config;
-    if (of.group === 0 && originOf(of).length < minInsyncReplicas) this.promisedBy = null;
+    const topic = metadata.topics.get(of.topic)!;
+    const isCapped =
+      minIsrOriginOf(topic) !== "majority" && originOf(of).length < topic.config.minInsyncReplicas;
+    if (of.group === 0 && isCapped) this.promisedBy = null;
     else if (this.promisedBy !== null || (isAtRest && isChanging(metadata, of)))
       this.promise(sample, path);
   }
@@ -135,8 +138,7 @@ export class PartitionAvailability {
       .map(({ id }) => id)
       .filter((id) => nowUs - this.#goals.get(id)!.atUs < LAG_TIMEOUTS * timeoutUs);
     const sets = [originOf(of), targetOf(of), ...(of.preparedVoters ?? [])];
-    const { minInsyncReplicas } = metadata.topics.get(of.topic)!.config;
-    const enough = of.group === 0 ? minInsyncReplicas + 1 : 3;
+    const enough = of.group === 0 ? minIsrOf(metadata.topics.get(of.topic)!, of) + 1 : 3;
     if (sets.some(({ length }) => length < enough)) return null;
     if (current.every((node) => path.suffice(current.filter((id) => id !== node)))) return null;
     const left = of.replicas.filter((id) => current.includes(id) && path.inSync.includes(id));

@@ -4,6 +4,7 @@ import { nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import type { Broker } from "../../../broker/index.ts";
 import { isMember } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
+import { minIsrOf } from "../../../metadata/minIsr.ts";
 import { isQuorum } from "../raft/quorum.ts";
 
 /** The state of a partition's replicas that decides a write with acks=all. */
@@ -35,9 +36,8 @@ export function writePathOf(
       isMember(metadata, id) &&
       metadata.nodes.get(id)!.generation === generation,
   );
-  const { minInsyncReplicas } = metadata.topics.get(of.topic)!.config;
   return of.group === 0
-    ? isrPath(key, of, replicas, Math.min(minInsyncReplicas, of.replicas.length))
+    ? isrPath(key, of, replicas, minIsrOf(metadata.topics.get(of.topic)!, of))
     : raftPath(key, of, replicas);
 }
 

@@ -7,6 +7,7 @@ import { isObsolete } from "../../../broker/multiraft/membershipPlan.ts";
 import { RUNNING_GROUPS_PER_TICK } from "../../../broker/multiraft/groupScheduler.ts";
 import { throttledRate } from "../../../metadata/throttleLimits.ts";
 import { mayVoteAlone } from "../../../metadata/raftGroup.ts";
+import { minIsrOf } from "../../../metadata/minIsr.ts";
 import { maxElectionTicksOf } from "../../../raft/config.ts";
 import type { Message, RawNode } from "../../../raft/index.ts";
 import type { QuiescentGroup, Response } from "../../../wire/index.ts";
@@ -244,8 +245,7 @@ export class BrokerRaft {
         role === undefined ||
         (role.metadata.leaderEpoch === partition?.leaderEpoch &&
           role.metadata.partitionEpoch === partition.partitionEpoch &&
-          role.minInsyncReplicas ===
-            Math.min(topic?.config.minInsyncReplicas ?? 0, partition.replicas.length));
+          role.minInsyncReplicas === (topic && minIsrOf(topic, partition)));
       if (isCurrent && replicas.get(key)?.topicId === topic?.topicId) continue;
       const text = `installed a snapshot, but did not bring its replica of ${key} in line with it`;
       return this.#fail(LOGS_FOLLOW_LEADER, text, { partition: key });

@@ -3,6 +3,7 @@ import type { NodeId } from "../../../base/ids.ts";
 import type { Broker } from "../../../broker/index.ts";
 import type { LedPartition } from "../../../broker/replicas/ledPartition.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/clusterMetadata.ts";
+import { minIsrOf } from "../../../metadata/minIsr.ts";
 import type { FetchPartition } from "../../../wire/index.ts";
 import type { Report, ViolationSite } from "../checker.ts";
 import { isSequenced } from "../partition/committedBatches.ts";
@@ -102,8 +103,8 @@ export class PartitionLeader {
 
   /** True only if the ISR was too small both before and after the step. */
   get #isUnderMinIsr(): boolean {
-    const isUnder = ({ isr, replicas, topic }: PartitionMetadata, { topics }: ClusterMetadata) =>
-      isr.length < Math.min(replicas.length, topics.get(topic)?.config.minInsyncReplicas ?? 0);
+    const isUnder = (of: PartitionMetadata, { topics }: ClusterMetadata): boolean =>
+      topics.has(of.topic) && of.isr.length < minIsrOf(topics.get(of.topic)!, of);
     return (
       isUnder(this.#metadata, this.#cluster) && isUnder(this.led.metadata, this.#broker.metadata)
     );

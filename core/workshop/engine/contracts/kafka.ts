@@ -4,6 +4,7 @@ import { DEFAULT_BROKER_CONFIG } from "../../../broker/config.ts";
 import { LedPartition } from "../../../broker/replicas/ledPartition.ts";
 import { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
 import { EMPTY_METADATA } from "../../../metadata/clusterMetadata.ts";
+import { DEFAULT_TOPIC_CONFIG } from "../../../metadata/topicOptions.ts";
 import { pick } from "../../../sim/world/chance.ts";
 import type { Chance } from "../../../sim/world/chance.ts";
 import { describeLog, forkedLogs, needless, sharedLength, unsafe } from "./contract.ts";
@@ -51,7 +52,7 @@ function watermarkCall(durableEnd: number, followers: readonly Follower[], unsyn
     isr: ids(replicas.filter(({ standing }) => standing === "in the ISR")),
     partitionEpoch: partitionEpoch(1),
   };
-  const led = new LedPartition(metadata, 1, log, 0);
+  const led = new LedPartition(metadata, { config: DEFAULT_TOPIC_CONFIG }, log, 0);
   if (inSync.length > metadata.isr.length) led.proposed(ids(inSync), 0);
   for (const [id, progress] of led.followers) progress.logEndOffset = replicas[id - 1]!.end;
   const context = {
