@@ -230,24 +230,20 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    */
   readonly logCleanerBackoffMs?: number;
   /**
-   * The retention time for topics that do not set one (log.retention.ms); -1 is unlimited. Default: 7 days.
+   * The retention time for topics that do not set one (log.retention.ms); -1 is unlimited. Default: 7 days,
+   * and at least that long after a record has arrived, whatever its timestamp.
    */
   readonly logRetentionMs?: number;
-  /**
-   * When a simulated cluster started. Topics that do not set retention.ms treat no record as older than this,
-   * so that test data with fixed timestamps is not deleted on arrival. Default: 0.
-   */
-  readonly wallClockStartMs?: number;
   /**
    * The retention size per partition for topics that do not set one (log.retention.bytes). Default:
    * unlimited.
    */
   readonly logRetentionBytes?: number;
   /**
-   * Defaults for topic options, keyed by option name: `{ "cleanup.policy": "compact" }`. Options in
-   * `TOPIC_OPTIONS` are stored with a topic when it is created; the others apply to every topic that does not
-   * set them. Must be the same on all brokers. In `Broker.config`, it includes the defaults that clients have set
-   * at runtime. Default: Kafka's defaults.
+   * Defaults for topic options, keyed by option name: `{ "cleanup.policy": "compact" }`. They apply
+   * to every topic that does not set them, except that a topic keeps the replication.mode and
+   * unclean.leader.election.enable of its creation. Must be the same on all brokers. In `Broker.config`, it includes
+   * the defaults that clients have set at runtime. Default: Kafka's, but min.insync.replicas is a majority.
    */
   readonly topicDefaults?: Readonly<Record<string, string>>;
   /**

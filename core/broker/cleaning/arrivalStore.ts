@@ -27,10 +27,7 @@ const WHOLE_FILE = 2 ** 30;
 
 type StoredSpans = ReadonlyMap<string, readonly ArrivalSpan[]>;
 
-/**
- * Samples the arrival times of a broker's logs, and persists them for logs whose record timestamps are
- * unreliable.
- */
+/** Samples and persists the arrival times of a broker's logs. */
 export class ArrivalStore implements DiskUser {
   readonly #logs: ReadonlyMap<string, ReplicaLog>;
   readonly #config: Pick<BrokerConfig, "controls">;
@@ -104,15 +101,15 @@ export class ArrivalStore implements DiskUser {
       const isReplayed = log.group > 0 && this.#sampleCount === 1;
       const times = this.of(log);
       const hasGrown = times.sample(isReplayed ? UNKNOWN_MS : this.#sampledAtMs, nowMs);
-      if (hasGrown && times.isNeeded) this.#isChanged = true;
+      if (hasGrown) this.#isChanged = true;
     }
     this.#sampledAtMs = nowMs;
     this.#sampleCount++;
   }
 
   #save(): void {
-    const needed = [...this.#logs.values()].filter((log) => this.of(log).isNeeded);
-    const bytes = encode(new Map(needed.map((log) => [logId(log), this.of(log).spans])));
+    const logs = [...this.#logs.values()].filter((log) => this.of(log).spans.length > 0);
+    const bytes = encode(new Map(logs.map((log) => [logId(log), this.of(log).spansToStore])));
     this.#isChanged = false;
     this.#steps = [
       { kind: "remove", file: TEMPORARY_FILE },

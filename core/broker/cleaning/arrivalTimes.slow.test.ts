@@ -31,6 +31,52 @@ test.each(["isr", "raft"])(
   },
 );
 
+describe.each(["isr", "raft"])("with the default retention in %s mode", (mode) => {
+  function expectExpiryAfterAWeek(cluster: CleanedTopic): void {
+    for (const logStartOffset of [0, 0, 0, 1]) {
+      cluster.runMs(1_000);
+      expect(cluster.logOf().logStartOffset).toBe(0);
+      cluster.wall.startMs += 2 * DAY_MS;
+      cluster.restartAll();
+      expect(cluster.logOf().logStartOffset).toBe(logStartOffset);
+    }
+  }
+
+  test.each([0, 30])("a record that is %i days old expires a week after arrival", (days) => {
+    const cluster = new CleanedTopic({ "replication.mode": mode });
+    cluster.write("a", "1", cluster.nowMs - days * DAY_MS);
+    expectExpiryAfterAWeek(cluster);
+  });
+
+  test("an old record survives a crash that precedes the sample of its arrival", () => {
+    const config = { logRetentionCheckIntervalMs: 2_000 };
+    const cluster = new CleanedTopic({ "replication.mode": mode }, config);
+    cluster.write("a", "1", cluster.nowMs - 30 * DAY_MS);
+    cluster.restartAll();
+    expectExpiryAfterAWeek(cluster);
+  });
+});
+
+test.each([
+  ["the topic", { "retention.ms": `${7 * DAY_MS}` }, {}],
+  ["the brokers", {}, { logRetentionMs: 7 * DAY_MS }],
+])("a retention time that is set on %s counts from the timestamp", (_, options, config) => {
+  const cluster = new CleanedTopic(options, config, 1);
+  cluster.write("a", "1", cluster.nowMs - 30 * DAY_MS);
+  cluster.runMs(1_000);
+  expect(cluster.logOf().logStartOffset).toBe(1);
+});
+
+test("the arrival-times file does not grow while timestamps are reliable", () => {
+  const cluster = new CleanedTopic({}, {}, 1);
+  const sizes = [1, 2, 3].map(() => {
+    cluster.write("a", "1");
+    cluster.runMs(1_000);
+    return cluster.disk(1).image().get("arrival-times")!.length;
+  });
+  expect(new Set(sizes).size).toBe(1);
+});
+
 test("a record without a timestamp does not expire together with an old record in the same segment", () => {
   const cluster = new CleanedTopic({ "retention.ms": "-1" }, { partitionFlushBytes: 1 }, 1);
   cluster.write("old", "1", cluster.nowMs - 30 * DAY_MS);

@@ -29,35 +29,56 @@ export class ArrivalTimes {
   readonly #log: ReplicaLog;
   readonly #config: SkipSource;
   #spans: ArrivalSpan[];
-  /** True if some timestamps do not reflect the arrival time, so that the spans must be persisted. */
-  isNeeded: boolean;
+  /** True if some timestamps do not reflect the arrival time, so that every span must be persisted. */
+  isNeeded = false;
+  /** False until the stored spans have been compared with the timestamps. */
+  #isCompared = false;
 
   constructor(log: ReplicaLog, stored: readonly ArrivalSpan[] = [], config: SkipSource = {}) {
     this.#config = config;
     this.#log = log;
     this.#spans = [...stored];
-    this.isNeeded = stored.length > 0;
   }
 
   get spans(): readonly ArrivalSpan[] {
     return this.#spans;
   }
 
+  /** The spans to persist. Reliable timestamps tell when records arrived, so one span suffices for them. */
+  get spansToStore(): readonly ArrivalSpan[] {
+    if (this.isNeeded) return this.#spans;
+    const merged: ArrivalSpan[] = [];
+    for (const span of this.#spans) {
+      const last = merged.at(-1);
+      const continues =
+        last !== undefined &&
+        last.fromMs !== UNKNOWN_MS &&
+        last.fromMs <= span.fromMs &&
+        last.toMs <= span.toMs;
+      if (continues) merged[merged.length - 1] = { ...span, fromMs: last.fromMs };
+      else merged.push(span);
+    }
+    return merged;
+  }
+
   /** Records that all new records arrived between these times. Returns true if there were any. */
   sample(fromMs: number, toMs: number): boolean {
-    const { batches, firstOffset, logEndOffset: endOffset, lastEpoch: leaderEpoch } = this.#log;
+    const { firstOffset, logEndOffset: endOffset, lastEpoch: leaderEpoch } = this.#log;
     this.#spans = this.#spans.filter((span) => this.#isInLog(span));
     const from = this.#spans.at(-1)?.endOffset ?? firstOffset;
-    if (leaderEpoch === -1 || from === endOffset) return false;
-    for (let at = batches.length - 1; !this.isNeeded && at >= 0; at--) {
-      const batch = batches[at];
-      if (batch === undefined || batch.lastOffset < from) break;
-      const ms = batch.maxTimestampMs;
-      this.isNeeded = ms < 0 || ms < fromMs - SKEW_MS_MAX || ms > toMs + SKEW_MS_MAX;
-    }
-    this.#spans.push({ endOffset, leaderEpoch, fromMs, toMs });
+    const hasGrown = leaderEpoch !== -1 && from !== endOffset;
+    if (hasGrown) this.#spans.push({ endOffset, leaderEpoch, fromMs, toMs });
+    this.isNeeded ||= this.#hasUnreliableTimestamp(this.#isCompared ? from : 0);
+    this.#isCompared = true;
     if (this.#spans.length > SPANS_MAX) this.#mergeTwo(toMs);
-    return true;
+    return hasGrown;
+  }
+
+  /** Returns the timestamp, or the latest time at which the record may have arrived if it may be older than that. */
+  notBeforeArrival(at: Offset, timestampMs: number, nowMs: number): number {
+    const { fromMs = UNKNOWN_MS } = this.#spans.find(({ endOffset }) => at < endOffset) ?? {};
+    if (fromMs !== UNKNOWN_MS && timestampMs >= fromMs - SKEW_MS_MAX) return timestampMs;
+    return Math.max(timestampMs, this.writtenAtMs(at, NO_TIMESTAMP, nowMs));
   }
 
   /**
@@ -82,6 +103,20 @@ export class ArrivalTimes {
     if (leadMs === 0) return timestampMs;
     const arrivedByMs = this.writtenAtMs(at, NO_TIMESTAMP, nowMs);
     return Math.max(timestampMs, Math.min(timestampMs + leadMs, arrivedByMs));
+  }
+
+  #hasUnreliableTimestamp(from: number): boolean {
+    const { batches } = this.#log;
+    let spanAt = this.#spans.length - 1;
+    for (let at = batches.length - 1; at >= 0; at--) {
+      const batch = batches[at];
+      if (batch === undefined || batch.lastOffset < from) break;
+      while (batch.lastOffset < (this.#spans[spanAt - 1]?.endOffset ?? 0)) spanAt--;
+      const { fromMs = UNKNOWN_MS, toMs = Infinity } = this.#spans[spanAt] ?? {};
+      const ms = batch.maxTimestampMs;
+      if (ms < 0 || ms < fromMs - SKEW_MS_MAX || ms > toMs + SKEW_MS_MAX) return true;
+    }
+    return false;
   }
 
   #isInLog({ endOffset, leaderEpoch }: ArrivalSpan): boolean {

@@ -22,14 +22,14 @@ export function openSegmentStart(log: ReplicaLog): Offset {
 
 /**
  * A log's segments from its log start offset onward, oldest first. The last one is the active segment, which
- * may be empty and also includes committed records that have not been flushed yet. Timestamps before
- * `oldestMs` count as that time.
+ * may be empty and also includes committed records that have not been flushed yet. With
+ * `countsFromArrival`, no record counts as older than its arrival.
  */
 export function logSegments(
   log: ReplicaLog,
   times: ArrivalTimes,
   nowMs: number,
-  oldestMs = 0,
+  countsFromArrival: boolean,
 ): readonly LogSegment[] {
   const { logStartOffset, highWatermark, flushed, batches } = log;
   const bases = [...flushed.files.map(({ baseOffset }) => baseOffset), openSegmentStart(log)];
@@ -41,7 +41,7 @@ export function logSegments(
     let maxTimestampMs = -1;
     for (let batch = batches[at]; batch && batch.baseOffset < end; batch = batches[++at]) {
       if (batch.lastOffset < from) continue;
-      maxTimestampMs = Math.max(maxTimestampMs, latestMsOf(batch, times, nowMs, oldestMs));
+      maxTimestampMs = Math.max(maxTimestampMs, latestMsOf(batch, times, nowMs, countsFromArrival));
     }
     const sizeBytes = log.bytesBetween(from, end);
     segments.push({ baseOffset: from, endOffset: end, sizeBytes, maxTimestampMs });
@@ -55,21 +55,23 @@ export function firstSegmentMinMs(
   { logStartOffset, highWatermark, batches }: ReplicaLog,
   times: ArrivalTimes,
   nowMs: number,
-  oldestMs = 0,
+  countsFromArrival: boolean,
 ): number {
   const first = batches.find(({ lastOffset }) => lastOffset >= logStartOffset);
   if (first === undefined || logStartOffset >= highWatermark) return -1;
   // After a gap that compaction left, the batch may belong to a later segment.
-  return first.baseOffset > logStartOffset ? -1 : latestMsOf(first, times, nowMs, oldestMs);
+  return first.baseOffset > logStartOffset
+    ? -1
+    : latestMsOf(first, times, nowMs, countsFromArrival);
 }
 
 function latestMsOf(
   { lastOffset, maxTimestampMs: ms }: ReplicaLog["batches"][number],
   times: ArrivalTimes,
   nowMs: number,
-  oldestMs: number,
+  countsFromArrival: boolean,
 ): number {
-  return ms < 0
-    ? times.writtenAtMs(lastOffset, ms, nowMs)
-    : times.onBrokerClock(lastOffset, Math.max(ms, oldestMs), nowMs);
+  if (ms < 0) return times.writtenAtMs(lastOffset, ms, nowMs);
+  const stampedMs = times.onBrokerClock(lastOffset, ms, nowMs);
+  return countsFromArrival ? times.notBeforeArrival(lastOffset, stampedMs, nowMs) : stampedMs;
 }

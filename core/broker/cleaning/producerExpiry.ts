@@ -51,7 +51,7 @@ export class ProducerExpiry {
     for (const log of partitions.logs.values()) {
       const { producers } = log;
       const times = this.#arrivals.of(log);
-      // Arrival times are stored only for a log whose timestamps are unreliable.
+      // Exact arrival times are stored only for a log whose timestamps are unreliable.
       const oldEnd = times.isNeeded ? 0 : (this.#oldEnds.get(log) ?? 0);
       this.#oldEnds.delete(log);
       const end = producers.idleEnd(sinceMs, nowMs, (at) =>

@@ -66,9 +66,9 @@ function findExpired(
   times: ArrivalTimes,
   nowMs: number,
 ): Expired | null {
-  const { isDeleted, retentionMs, retentionBytes, oldestMs } = cleaning;
+  const { isDeleted, retentionMs, retentionBytes, countsFromArrival } = cleaning;
   if (!isDeleted) return null;
-  const isRecent = nowMs - firstSegmentMinMs(log, times, nowMs, oldestMs) <= retentionMs;
+  const isRecent = nowMs - firstSegmentMinMs(log, times, nowMs, countsFromArrival) <= retentionMs;
   if (isRecent && retentionBytes === Infinity) return null;
-  return expired(logSegments(log, times, nowMs, oldestMs), cleaning, nowMs);
+  return expired(logSegments(log, times, nowMs, countsFromArrival), cleaning, nowMs);
 }

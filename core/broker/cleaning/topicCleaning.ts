@@ -3,6 +3,7 @@ import { listItems, LONG_MAX_DIGITS, OTHER_OPTIONS } from "../../metadata/otherO
 import type { TopicMetadata } from "../../metadata/clusterMetadata.ts";
 import type { BrokerConfig } from "../config.ts";
 import { isInternalTopic } from "../replicas/internalTopic.ts";
+import { otherOptionOf } from "../topicDefaults.ts";
 
 /** A topic's retention and compaction settings, as Kafka defines them. */
 export interface TopicCleaning {
@@ -13,8 +14,8 @@ export interface TopicCleaning {
   /** Infinity if unlimited, like `retentionBytes`. */
   readonly retentionMs: number;
   readonly retentionBytes: number;
-  /** Retention treats no record as older than this. See `BrokerConfig.wallClockStartMs`. */
-  readonly oldestMs: number;
+  /** True if nobody has set `retentionMs`, so that an old timestamp must not expire a record on arrival. */
+  readonly countsFromArrival: boolean;
   readonly segmentBytes: number;
   readonly segmentMs: number;
   readonly segmentJitterMs?: number;
@@ -63,9 +64,10 @@ export function defaultOptions(
 }
 
 export function topicCleaning(
-  { topic, otherOptions }: Pick<TopicMetadata, "topic" | "otherOptions">,
-  config: Defaults & Pick<BrokerConfig, "wallClockStartMs">,
+  of: Pick<TopicMetadata, "topic" | "otherOptions">,
+  config: Defaults,
 ): TopicCleaning {
+  const { topic, otherOptions } = of;
   const options = { ...defaultOptions(topic, config), ...otherOptions };
   const policies = listItems(options["cleanup.policy"] ?? "");
   const number = (name: string): number => Number(options[name]);
@@ -75,7 +77,8 @@ export function topicCleaning(
     isCompacted: policies.includes("compact"),
     retentionMs: limit("retention.ms"),
     retentionBytes: limit("retention.bytes"),
-    oldestMs: otherOptions?.["retention.ms"] === undefined ? (config.wallClockStartMs ?? 0) : 0,
+    countsFromArrival:
+      (otherOptionOf(of, config, "retention.ms") ?? config.logRetentionMs) === undefined,
     segmentBytes: Number(otherOptions?.["internal.segment.bytes"] ?? options["segment.bytes"]),
     segmentMs: number("segment.ms"),
     segmentJitterMs: number("segment.jitter.ms"),
