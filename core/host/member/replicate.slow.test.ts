@@ -418,6 +418,7 @@ describe("connections", () => {
   });
 
   test("an endpoint that leads to the wrong member is named in a warning", async () => {
+    await Promise.all((await cluster()).map((node) => node.stop()));
     await start(C);
     await start(A, { endpoints: { [B]: C } });
     const problem = `Cannot connect to the member ${B}: ${C} responds in its place.`;

@@ -251,7 +251,7 @@ export class Transport {
     const isStranger = !this.#peers.some((peer) => peer.address === address);
     if (problem !== null && isStranger) this.#connections.warn(warning, warning);
     const isStarting = hello.isStarting || acquaintances.isStarting;
-    if (problem !== null || isStarting || this.#isMisdirected(identity, to))
+    if (problem !== null || this.#isMisdirected(identity, to) || isStarting)
       return (socket.end(), null);
     this.#remember(socket, hello);
     acknowledge(socket, this.#host.silenceLimitMs);

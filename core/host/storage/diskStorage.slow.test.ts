@@ -373,6 +373,8 @@ test.each([1, 4, 30])(
         await storage.close();
       };
       const running = run();
+      // The first operation must be waiting, or it would run after the power failure.
+      await finishes(running);
       for (let turn = 0; turn < limit; turn++) {
         const { log, snapshots } = waiting;
         const preferred = turn % (ratio + 1) === 0 ? snapshots : log;

@@ -54,7 +54,7 @@ export function placeBroker(
 
 /**
  * The voters are always the ids from 1 to the size, and no response changes a broker's id. Brokers with different
- * responses reject each other, and at most one of those groups can be a majority.
+ * responses reject each other, so none of them hears from all founders.
  */
 function found(seeker: Seeker, records: readonly Probe[]): Discovered | string {
   const { id, cluster: name, clusterSize } = seeker;
