@@ -143,14 +143,14 @@ export class ByteWriter {
 
   /** Overwrites the u32 at `at`. Used to fill in lengths and checksums afterward. */
   patchU32(at: number, value: number): void {
-    assert(at + 4 <= this.#size, `patch at ${at} is beyond the ${this.#size} bytes written`);
+    this.#assertWritten(at, 4);
     assertInteger(value, 0, 0xffff_ffff);
     this.#view.setUint32(at, value, this.#littleEndian);
   }
 
   /** Overwrites eight bytes that were already written, starting at position `at`. */
   patchI64(at: number, value: number): void {
-    assert(at + 8 <= this.#size, `patch at ${at} is beyond the ${this.#size} bytes written`);
+    this.#assertWritten(at, 8);
     this.#setI64(at, value);
   }
 
@@ -179,6 +179,12 @@ export class ByteWriter {
   /** Discards the bytes written, and keeps the buffer. */
   clear(): void {
     this.#size = 0;
+  }
+
+  /** Builds the message only on failure, because every record of the log is patched. */
+  #assertWritten(at: number, byteCount: number): void {
+    if (at + byteCount > this.#size)
+      assert(false, `patch at ${at} is beyond the ${this.#size} bytes written`);
   }
 
   #setI64(at: number, value: number): void {

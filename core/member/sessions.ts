@@ -58,5 +58,7 @@ export class Sessions {
 }
 
 function dropResults({ results }: Session, floor: number): void {
-  while (results.length > 0 && results[0]![0] < floor) results.shift();
+  let count = 0;
+  while (count < results.length && results[count]![0] < floor) count++;
+  if (count > 0) results.splice(0, count);
 }

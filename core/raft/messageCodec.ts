@@ -63,6 +63,10 @@ export const MESSAGE_FIELDS: Readonly<Record<Exclude<keyof Message, "responses">
 
 const CODEC = new StructCodec(MESSAGE_FIELDS, { version: 0, isFlexible: true });
 
+/** Estimates of the sizes without any data, which spare the writer from growing. */
+const HEAD_BYTES = 128;
+const ENTRY_BYTES = 32;
+
 /** Why bytes are not a message. */
 export interface MessageDecodeError {
   readonly error: string;
@@ -82,7 +86,8 @@ export function encodeMessage(message: Message): Uint8Array {
     return { term, index, type, data, context };
   });
   const values = { ...message, entries, priority, commitTerm, requestSnapshot };
-  const writer = new ByteWriter("big");
+  const sizeBytes = entries.reduce((sum, { data }) => sum + ENTRY_BYTES + data.length, HEAD_BYTES);
+  const writer = new ByteWriter("big", sizeBytes);
   writer.u8(FORMAT);
   // The cast is needed because interfaces have no index signature.
   CODEC.write(writer, values as unknown as Values);
