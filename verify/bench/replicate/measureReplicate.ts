@@ -136,7 +136,7 @@ async function compareRates(
     const ratios = chronik.map((rate, run) => rate / hashicorp[run]!);
     console.log(
       `${concurrency} at a time: ${withSpread(chronik)} commands/s, hashicorp/raft ${withSpread(hashicorp)}, ` +
-        `ratio ${withSpread(ratios, (ratio) => ratio.toFixed(2))} (aim: 1)`,
+        `ratio ${withSpread(ratios, (ratio) => ratio.toFixed(2))} (aim: ${concurrency < 64 ? 1 : 2})`,
     );
   }
   await Promise.all([ours.stop(), theirs.stop()]);
