@@ -9,9 +9,9 @@
  *   Error, TypeError, ...      a map of its message, stack and cause
  *   ArrayBuffer, any view      its bytes, little endian
  *
- * A string with a lone surrogate, which UTF-8 cannot hold, is stored in that way too, as "utf16le" and its bytes.
+ * A string that UTF-8 cannot hold is stored in that way too, as "utf16le" and its bytes.
  */
-import { Buffer } from "node:buffer";
+import { Buffer, constants } from "node:buffer";
 import { encode, encodeInto, Token, Tokenizer, Type } from "cborg";
 import { pooledCopy } from "../../../base/bytes.ts";
 import { kindOf } from "./classes.ts";
@@ -164,7 +164,7 @@ class Writer {
   }
 
   #string(text: string): void {
-    if (!(text as string & { isWellFormed(): boolean }).isWellFormed()) {
+    if (!survivesUtf8(text)) {
       this.#start(UTF16, 1);
       this.#bytes(Type.bytes, Buffer.from(text, UTF16));
     } else if (text.length < LARGE_BYTES) this.#add(Type.string, text, 3 * text.length);
@@ -187,6 +187,11 @@ class Writer {
     this.#batch.push(new Token(type, value));
   }
 }
+
+/** UTF-8 has no lone surrogates, and V8 decodes only as many bytes as a string may have characters. */
+const survivesUtf8 = (text: string): boolean =>
+  (text as string & { isWellFormed(): boolean }).isWellFormed() &&
+  (text.length < LARGE_BYTES || Buffer.byteLength(text) < constants.MAX_STRING_LENGTH);
 
 function numberTypeOf(value: number): Type {
   if (!Number.isSafeInteger(value) || Object.is(value, -0)) return Type.float;

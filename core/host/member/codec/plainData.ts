@@ -52,7 +52,8 @@ class Check {
     const { depthMax } = this.#role;
     if (depth >= depthMax && !ArrayBuffer.isView(value))
       this.#reject(depth, `is nested more than ${depthMax} levels deep`);
-    if (!HAS_KIND[kind.family](value)) this.#reject(depth, `only inherits from ${kind.name}`);
+    if (!HAS_KIND[kind.family](value, kind.name))
+      this.#reject(depth, `only inherits from ${kind.name}`);
     this.#parents[depth] = value;
     if (Array.isArray(value) && isDense(value)) this.#elements(value, depth);
     else if (kind.family === "Object" || kind.family === "Array") this.#fields(value, kind, depth);
@@ -152,14 +153,18 @@ class Check {
 }
 
 /** Any object can be given the prototype of a built-in class. */
-const HAS_KIND: Record<Kind["family"], (object: object) => boolean> = {
+const HAS_KIND: Record<Kind["family"], (object: object, name: string) => boolean> = {
   Object: (object) => !Array.isArray(object) && !ArrayBuffer.isView(object),
   Array: Array.isArray,
   Map: types.isMap,
   Set: types.isSet,
   Date: types.isDate,
   RegExp: types.isRegExp,
-  binary: (object) => ArrayBuffer.isView(object) || types.isArrayBuffer(object),
+  binary(object, name) {
+    if (name === "ArrayBuffer") return types.isArrayBuffer(object);
+    if (name === "DataView") return types.isDataView(object);
+    return Reflect.get(object, Symbol.toStringTag) === (name === "Buffer" ? "Uint8Array" : name);
+  },
   error: types.isNativeError,
   box: types.isBoxedPrimitive,
 };

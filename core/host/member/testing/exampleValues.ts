@@ -81,6 +81,7 @@ export const NOT_PLAIN: readonly (readonly [ending: string, value: unknown])[] =
   [" is an instance of A, which extends Array", instanceOf("class A extends Array {}")],
   [" is an instance of A, which extends Error", instanceOf("class A extends Error {}")],
   [" only inherits from Map", Object.create(Map.prototype)],
+  [" only inherits from Int32Array", Object.setPrototypeOf(Uint8Array.of(1), Int32Array.prototype)],
   [" is an instance of URL", new URL("http://localhost/")],
   [" is an instance of URLSearchParams", new URLSearchParams("a=1")],
   [" is an instance of Blob", new Blob(["a"])],
