@@ -44,7 +44,7 @@ export interface KnownCluster {
 }
 
 /** Marks a result that may be stale. */
-const NOT_CAUGHT_UP = { name: "caught up", value: "no" } as const;
+export const NOT_CAUGHT_UP = { name: "caught up", value: "no" } as const;
 
 /** Whether a response comes from a broker that has not caught up, so that another broker may know better. */
 export function isFromStartingBroker({ errorCode, result }: AdminResponse): boolean {

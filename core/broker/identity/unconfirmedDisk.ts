@@ -1,5 +1,8 @@
+import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
+import { ErrorCode } from "../../wire/errorCode.ts";
 import type { BrokerConfig } from "../config.ts";
+import { NOT_CAUGHT_UP } from "../console/reads.ts";
 import type { BrokerInput } from "../io.ts";
 import type { Outbox } from "../outbox.ts";
 import { othersOf } from "./diskMarks.ts";
@@ -50,12 +53,28 @@ export class UnconfirmedDisk {
 
   step(input: BrokerInput): void {
     if (input.kind === "tick") this.#askForMarks();
+    else if (input.kind === "adminRequest" && input.request.command.kind === "health")
+      this.#reportHealth(input.connection, input.correlationId);
     else if (input.kind !== "peerMessage") turnAway(input, this.#out, this.reason, this.reason);
     else if (input.message.stamp !== undefined) {
       const { marks } = input.message.stamp;
       this.#marks.merge(input.from, marks);
       this.#rollCall.heard(input.from, marks);
     }
+  }
+
+  #reportHealth(connection: number, correlationId: number): void {
+    const facts = [{ name: "health", value: "critical" }, NOT_CAUGHT_UP];
+    const result = {
+      facts,
+      columns: ["problem", "where"],
+      rows: [[this.reason, `n${this.#config.id}`]],
+    };
+    const success = { errorCode: ErrorCode.NONE, errorMessage: null, controllerId: NO_NODE };
+    this.#out.respond(
+      { kind: "admin", connection, correlationId },
+      { api: "admin", ...success, result },
+    );
   }
 
   /** The marks are newer than this disk's metadata. A removal raises the generation, and leaves a disk without records. */

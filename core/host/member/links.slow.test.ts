@@ -69,6 +69,7 @@ async function cluster() {
 /** Starts two nodes, and gives them a state that the third can get only as a snapshot. */
 async function withSnapshot(bytes: number): Promise<Buffer> {
   const options = { snapshotEntries: 1 };
+  await Promise.all((await cluster()).map((node) => node.stop()));
   const nodes = await Promise.all([start(0, options), start(1, options)]);
   const state = randomBytes(bytes);
   while (nodes.some((node) => node.status().firstIndex < 10)) await nodes[0].propose(state);
@@ -125,8 +126,8 @@ test.each([
   ["names another receiver", { to: 3 }, 1],
   ["sends a Raft message for another node", {}, 3],
 ])("a connection that %s is closed without effect", async (_, named, to) => {
-  const [first, second] = await Promise.all([start(0), start(1)]);
-  await second.stop();
+  const [first, ...others] = await cluster();
+  await Promise.all(others.map((node) => node.stop()));
   const identity = JSON.parse(readFileSync(join(folder, "1", "member.json"), "utf8")) as object;
   const socket = connect(hostAndPort(direct(0))).resume();
   socket.write(
@@ -142,6 +143,6 @@ test.each([
   const heartbeat = { ...message("MsgHeartbeat", nodeId(to)), from: nodeId(2), term: term(99) };
   socket.write(peerFrame(encodeMessage(heartbeat)));
   await expect.poll(() => socket.closed, { timeout: 10_000 }).toBe(true);
-  expect(first.status().term).toBeLessThan(99);
+  expect(first!.status().term).toBeLessThan(99);
   expect(warnings).toContainEqual(expect.stringContaining(`${founders[1]} reached ${founders[0]}`));
 });

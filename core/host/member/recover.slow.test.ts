@@ -91,7 +91,7 @@ test("a backup is restored at another address, beside its running cluster", asyn
 });
 
 test("a directory without entries, or with a corrupt log, is rejected", async () => {
-  await (await start(A)).stop();
+  await (await alone({ electionTimeoutMs: 600_000 })).stop();
   await expect(recover({ directory: directoryOf(A) })).rejects.toThrow(
     /no entries. Choose another/,
   );

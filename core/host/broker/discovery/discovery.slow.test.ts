@@ -99,31 +99,32 @@ test("waits for the right records, names each problem, and then starts one clust
   expect([1, 2].filter((id) => existsSync(join(folder, `n${id}`)))).toEqual([]);
 
   await dns.serve({ [NAME]: [B, C, A] }, HOSTS.slice(0, 2));
-  await serves(first, A);
-  await serves(second, B);
+  for (const broker of [first, second]) await logs(broker, "unhealthy", "Waiting for n3.");
   await logs(first, "peerRejected", `Cannot resolve ${C}, the address of n3 (ENOTFOUND).`);
   const third = start(3);
   await logs(third, "discovering", "Cannot resolve the host c.chronik.test (ENOTFOUND).");
 
   await dns.serve({ [NAME]: [C, A, B] }, HOSTS);
+  await serves(first, A);
+  await serves(second, B);
   await serves(third, C);
   await expect.poll(() => new Set([1, 2, 3].map(clusterIdOf)).size).toBe(1);
   expect(clusterIdOf(1)).not.toBe("");
 });
 
-test("two different responses of the right size start only one cluster", async () => {
+test("two different responses of the right size start no cluster until they agree", async () => {
   const other = "_kafka._tcp.stale.test";
   await dns.serve({ [NAME]: [A, B, C], [other]: [D, E, F] }, HOSTS);
   const [first, second] = [start(1), start(2)];
   const [third, fourth] = [start(3, [], other), start(4, [], other)];
-  await serves(first, A);
-  await serves(second, B);
-  await logs(third, "unhealthy", "No controller is reachable");
+  for (const broker of [first, second]) await logs(broker, "unhealthy", "Waiting for n3.");
+  await logs(third, "unhealthy", "Waiting for n1 and n2.");
   await logs(fourth, "discovering", "Broker 4 can only join one, because --cluster-size is 3.");
-  expect([3, 4].map(clusterIdOf)).toEqual(["", ""]);
+  expect([1, 2, 3, 4].map(clusterIdOf)).toEqual(["", "", "", ""]);
 
   await stop(third.child, "SIGKILL");
   await serves(start(3), C);
+  await expect.poll(() => clusterIdOf(1)).not.toBe("");
   await expect.poll(() => clusterIdOf(3)).toBe(clusterIdOf(1));
 });
 
@@ -131,9 +132,10 @@ test("a broker switches between a list and an SRV name", async () => {
   await dns.serve({ [NAME]: [A, B, C] }, HOSTS);
   // The ids of a list need not follow the order of the hosts.
   const list = [C, A, B].join();
-  const [first, second] = [start(1, [], list), start(2, [], list)];
+  const [first, second, third] = [start(1, [], list), start(2, [], list), start(3, [], list)];
   await serves(first, C);
   await serves(second, A);
+  await serves(third, B);
   await expect.poll(() => [1, 2].map(clusterIdOf)).not.toContain("");
 
   await stop(first.child, "SIGINT");

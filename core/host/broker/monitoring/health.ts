@@ -94,6 +94,8 @@ export class BrokerHealth {
     const { result } = response;
     const problem = this.problem();
     if (result?.facts[0]?.name !== "health" || problem?.isFault !== true) return response;
+    // A waiting broker reports that itself.
+    if (this.#broker?.waitingReason !== null) return response;
     const facts = [{ name: "health", value: "critical" }, ...result.facts.slice(1)];
     const rows = [[problem.message, `n${this.#broker?.id}`], ...result.rows];
     return { ...response, result: { ...result, facts, rows } };
