@@ -199,7 +199,7 @@ function numberTypeOf(value: number): Type {
 }
 
 /** The library appends character by character, and V8 keeps each step in memory until a search joins them. */
-const flattened = (text: string): string => (/^/.test(text), text);
+const flattened = (text: string): string => (/.?/.test(text), text);
 
 class Reader {
   readonly tokens: Tokenizer;
