@@ -106,6 +106,7 @@ test("without a controller, health is reported at once and other commands wait",
     code: 1,
     out: expect.stringMatching(/critical[^]*caught up: +no/),
   });
+  expect((await runCommand(addressOf(1), ["cluster", "status"])).err).toContain("Waiting for n2.");
   const listed = runCommand(addressOf(1), ["topics", "list"]);
   await sleep(200);
   await start(2, 2);

@@ -55,6 +55,8 @@ async function sendAdminCommand(
   const response = await sendAdminRequest(addresses, command, credentials);
   if (response?.errorCode !== ErrorCode.NOT_CONTROLLER) return response;
   const nodes = (await sendAdminRequest(addresses, { kind: "listNodes" }, credentials))?.result;
+  // A broker that is out of service lists no nodes either, and its response says why.
+  if (nodes === null) return response;
   const controller = nodes?.facts.find(({ name }) => name === "controller")?.value;
   const [, address] = nodes?.rows.find(([node]) => node === controller) ?? [];
   if (address !== undefined) return await sendAdminRequest([String(address)], command, credentials);
