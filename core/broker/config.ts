@@ -280,6 +280,8 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    * `logRetentionCheckIntervalMs`. Default: no space is reserved.
    */
   readonly reservedDiskBytesMax?: number;
+  /** @deprecated Has no effect, but code stored in the Workshop may read it. */
+  readonly wallClockStartMs?: number;
   /** @deprecated Not needed: every broker serves clients. */
   readonly serve?: ((parts: never) => unknown) | null;
   /** Whether the broker emits events. Default: false, which avoids allocating them. */
