@@ -16,6 +16,7 @@ export const SHIPPED_TUNING = {
   fetchMaxBytes: 8 * MIB,
   syncTogether: true,
   announceSyncs: true,
+  awaitsFounders: true,
   partialFetches: true,
   quiesceGroups: true,
   logRetentionCheckIntervalMs: 300_000,
@@ -39,5 +40,4 @@ export const PRODUCTION_BROKER_CONFIG: Omit<BrokerConfig, "id" | "peers" | "rand
   ...DEFAULT_BROKER_CONFIG,
   ...SHIPPED_TUNING,
   ...KAFKA_DEFAULTS,
-  awaitsFounders: true,
 };

@@ -28,6 +28,7 @@ import { ErrorCode } from "../../wire/index.ts";
 import type { AdminCommand, AdminResponse, AdminResult } from "../../wire/index.ts";
 import { done, rejected } from "../controller/change.ts";
 import type { ChangeStep } from "../controller/change.ts";
+import { NOT_CAUGHT_UP } from "../identity/catchUp.ts";
 import { nodeNameOrNone, nodeNames } from "./names.ts";
 
 /** A broker's view of the cluster, based on the metadata that it has applied. */
@@ -42,9 +43,6 @@ export interface KnownCluster {
   /** The broker's id, if it has not caught up since it started. */
   readonly behind?: NodeId;
 }
-
-/** Marks a result that may be stale. */
-export const NOT_CAUGHT_UP = { name: "caught up", value: "no" } as const;
 
 /** Whether a response comes from a broker that has not caught up, so that another broker may know better. */
 export function isFromStartingBroker({ errorCode, result }: AdminResponse): boolean {

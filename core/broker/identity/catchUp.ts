@@ -2,6 +2,9 @@ import { NO_INDEX } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
 import type { Message } from "../../raft/index.ts";
 
+/** Marks the result of an admin command that may be stale. */
+export const NOT_CAUGHT_UP = { name: "caught up", value: "no" } as const;
+
 /**
  * Decides when a starting broker has all the metadata that was committed before it started. Its registration
  * proves this, because a quorum commits it later. If a host reuses a start time, however, the registration may be

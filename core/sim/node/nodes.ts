@@ -99,6 +99,13 @@ export class Nodes {
     host.emit(process.node, { kind: "processStarted", incarnation });
     host.brokerStarted(process.node);
     this.#scheduleTick(process);
+    this.#begin(process, broker);
+  }
+
+  /** The checkers see a broker start only once it no longer waits for the other founders. */
+  #begin(process: NodeProcess, broker: Broker): void {
+    const host = this.#host;
+    if (broker.waitingReason !== null) return host.handleOutputs(process, broker.takeOutputs());
     if (this.#settings.isChecked && broker.stopped === null && broker.outOfService === null) {
       host.checkers.started(process, broker, host.nowUs);
     }
@@ -190,6 +197,11 @@ export class Nodes {
     if (process.queue(input)) return causes?.queued(input);
     const host = this.#host;
     causes?.handling(input, host.nowUs);
+    if (broker.waitingReason !== null) {
+      broker.step(input, process.clock.shownUs(host.nowUs));
+      process.saveDiskMarks(broker);
+      return this.#begin(process, broker);
+    }
     if (this.#settings.isChecked) host.checkers.stepping(process, input, host.nowUs);
     const { raft } = broker;
     broker.step(input, process.clock.shownUs(host.nowUs));
