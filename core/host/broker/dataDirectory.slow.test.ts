@@ -13,10 +13,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { batchOf } from "../../broker/testing/testCluster.ts";
 import { readSegmentHeader } from "../../wal/segmentHeader.ts";
 import { contentsOf, sharedIn } from "../testing/directoryContents.ts";
 import { testPort } from "../testing/testPorts.ts";
 import { sendAdminRequest } from "../client/adminClient.ts";
+import { Connection, ConnectionLost } from "../client/connection.ts";
+import { NO_CREDENTIALS } from "./security/security.ts";
 import { runBroker } from "./runBroker.ts";
 import type { BrokerOptions } from "./brokerOptions.ts";
 import type { RunningBroker } from "./runBroker.ts";
@@ -259,15 +262,17 @@ describe("a running broker stops", () => {
   });
 
   test("instead of acknowledging a write to a deleted file", async () => {
-    await startAll(ALONE, [1]);
-    const producer = kafka().producer({ retry: { retries: 0 } });
+    // Small files would soon be closed, and then be missed in any case.
+    await startAll({ ...ALONE, config: {} }, [1]);
     await produce();
-    await producer.connect();
-    remove(filesOf("n1", /\.log$/));
-    const messages = [{ partition: 0, value: "lost" }];
-    await expect(producer.send({ topic: "orders", messages })).rejects.toThrow(/connection/i);
-    await producer.disconnect();
-    expect(await running.get(1)!.stopped).toMatch(/deleted or replaced|ENOENT/);
+    const connection = await Connection.open(FOUR[0]!, NO_CREDENTIALS);
+    const partitions = [{ topic: "orders", partition: 0, records: batchOf(["paid"]) }];
+    const acks = { transactionalId: null, acks: -1, timeoutMs: 5_000 };
+    const send = () => connection.send({ api: "produce", ...acks, partitions });
+    await send();
+    remove(filesOf("n1", WAL));
+    await expect(send()).rejects.toThrow(ConnectionLost);
+    expect(await running.get(1)!.stopped).toContain("deleted or replaced");
   });
 });
 
