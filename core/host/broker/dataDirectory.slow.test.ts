@@ -6,6 +6,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
 } from "node:fs";
 import { symlinkSync, truncateSync, writeFileSync } from "node:fs";
@@ -203,8 +204,7 @@ describe("a broker waits for the others", () => {
     await pause();
     await expectResponse(1, "Waiting for n3.");
     await start(3);
-    for (const id of [1, 2]) await expectResponse(id, "its volume is mounted");
-    await expectResponse(1, "although the broker has stored data before");
+    for (const id of [1, 2]) await expectResponse(id, "although the broker has stored data before");
     expect([contentsOf(path("mount1")), contentsOf(path("mount2"))]).toEqual([{}, {}]);
     await Promise.all([1, 2].map((id) => running.get(id)!.stop()));
     await startAll({}, [1, 2]);
@@ -255,9 +255,9 @@ describe("a broker waits for the others", () => {
 });
 
 describe("a running broker stops", () => {
-  test("once its directory is deleted", async () => {
-    await startAll(ALONE, [1]);
-    rmSync(path("n1"), { recursive: true });
+  test("once its directory is gone, even if it is idle", async () => {
+    await startAll({ ...ALONE, config: {} }, [1]);
+    renameSync(path("n1"), path("gone"));
     expect(await running.get(1)!.stopped).toContain("deleted or replaced");
   });
 

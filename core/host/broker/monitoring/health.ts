@@ -103,7 +103,8 @@ export class BrokerHealth {
 
   #fault(broker: Broker): string | null {
     if (broker.stopped !== null) return broker.stopped;
-    if (broker.outOfService !== null) return broker.outOfService;
+    if (broker.outOfService !== null)
+      return `${broker.outOfService}${broker.isDiskEmpty ? " Check that its volume is mounted." : ""}`;
     if (broker.isDiskFull) return "The disk is full.";
     if (this.#process.diskStalledUs(this.#nowUs) >= DISK_STALL_US) {
       return `The disk has not completed a write for ${DISK_STALL_US / 1_000_000} s.`;

@@ -94,6 +94,8 @@ function dial(
 }
 
 test("an address that leads to another broker is named once on both ends, until it is right", async () => {
+  await startAll();
+  await Promise.all([...brokers.values()].map(({ running }) => running.stop()));
   proxies[1]!.target = direct(3);
   const [third, first] = [await start(3), await start(1)];
   await Promise.all([first.ready, third.ready]);
