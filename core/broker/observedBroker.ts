@@ -18,7 +18,7 @@ export interface ObservedBroker {
   readonly startedAtUs: number;
   readonly rack: string | null;
   readonly isDiskFull: boolean;
-  /** See `Broker.outOfService`. Absent while the broker is in service. */
+  /** See `Broker.outOfService` and `waitingReason`. Absent while the broker is in service. */
   readonly outOfService?: string;
   /** See `Broker.repairObstacle`. */
   readonly repairObstacle?: string;
@@ -58,13 +58,14 @@ export type ObservedGroup = Omit<GroupView, "members" | "offsets"> & {
 /** Copies a broker's state into JSON data. Both times are on the clock that is passed to `Broker.step`. */
 export function observeBroker(broker: Broker, startedAtUs: number, nowUs: number): ObservedBroker {
   const { id, rack = null } = broker.config;
+  const outOfService = broker.outOfService ?? broker.waitingReason;
   return {
     id,
     nowUs,
     startedAtUs,
     rack,
     isDiskFull: broker.isDiskFull,
-    ...(broker.outOfService !== null && { outOfService: broker.outOfService }),
+    ...(outOfService !== null && { outOfService }),
     ...(broker.repairObstacle !== null && { repairObstacle: broker.repairObstacle }),
     appliedIndex: broker.appliedIndex,
     metadata: encodeBase64(encodeMetadata(broker.metadata)),

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { Broker, nodeId, PRODUCTION_BROKER_CONFIG } from "../../broker/index.ts";
+import { Broker, nodeId, observeBroker, PRODUCTION_BROKER_CONFIG } from "../../broker/index.ts";
 import type { BrokerInput, NodeId } from "../../broker/index.ts";
 import { openBrokerStorage } from "../storage.ts";
 import type { BrokerStorage } from "../storage.ts";
@@ -113,4 +113,12 @@ test("a founder whose first write never completes can start again, after the oth
   await founders.crash(late);
   await founders.start(late);
   while (await founders.step());
+});
+
+test("an observer sees why a founder waits, and does not take it for a standalone broker", async () => {
+  const founders = new Founders();
+  onTestFinished(() => founders.close());
+  await founders.start(nodeId(1));
+  const { broker } = founders.running.get(nodeId(1))!;
+  expect(observeBroker(broker, 0, 0).outOfService).toContain("Waiting for n2 and n3.");
 });
