@@ -120,7 +120,8 @@ test("a scene that fails to download offers a retry, and the run is kept", async
   const cluster = new Cluster(page);
   await cluster.open("?seed=1042&select=ready:n1");
   await expect(page.getByRole("alert")).toContainText("Could not load this part of the page.");
-  await cluster.kill("n3");
+  // The action asks the question again, and that download must not be the one that succeeds.
+  await Promise.all([page.waitForEvent("requestfailed"), cluster.kill("n3")]);
   await retry(page);
   await expect(page.locator("[data-scene=ready] svg").first()).toBeVisible();
   await expect(cluster.node("n3")).toHaveAccessibleName(/without power/);
