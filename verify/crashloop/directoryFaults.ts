@@ -74,9 +74,16 @@ export const lacksWrites = ({ condition }: StoredNode): boolean =>
 
 const realOf = ({ directory }: StoredNode): string => `${directory}.real`;
 const copyOf = ({ directory }: StoredNode): string => `${directory}.copy`;
-/** A running node may create a file during the deletion. */
-const remove = (path: string): void =>
-  rmSync(path, { recursive: true, force: true, maxRetries: 5 });
+
+/** A running node may create a file during the deletion, which only another listing of the directory finds. */
+function remove(path: string): void {
+  try {
+    rmSync(path, { recursive: true, force: true });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOTEMPTY") throw error;
+    remove(path);
+  }
+}
 
 /** Resolves when the fault is repaired and all nodes store writes again. */
 export async function strikeDirectories<Node extends StoredNode>(
