@@ -120,8 +120,7 @@ test("a scene that fails to download offers a retry, and the run is kept", async
   const cluster = new Cluster(page);
   await cluster.open("?seed=1042&select=ready:n1");
   await expect(page.getByRole("alert")).toContainText("Could not load this part of the page.");
-  // The action asks the question again, and that download must not be the one that succeeds.
-  await Promise.all([page.waitForEvent("requestfailed"), cluster.kill("n3")]);
+  await cluster.kill("n3");
   await retry(page);
   await expect(page.locator("[data-scene=ready] svg").first()).toBeVisible();
   await expect(cluster.node("n3")).toHaveAccessibleName(/without power/);
@@ -189,7 +188,8 @@ test("“Why?” that fails to download offers a retry, and the run is kept", as
   await expect(
     page.getByText("The code that traces causes could not be downloaded."),
   ).toBeVisible();
-  await cluster.kill("n3");
+  // The action asks the question again, and that download must not be the one that succeeds.
+  await Promise.all([page.waitForEvent("requestfailed"), cluster.kill("n3")]);
   await retry(page);
   await expect(page.getByRole("heading", { name: "Why is n2 the Raft leader?" })).toBeVisible();
   await expect(cluster.node("n3")).toHaveAccessibleName(/without power/);
