@@ -102,7 +102,7 @@ function storedCluster(nodes: readonly BrokerChild[], load: Load): StoredCluster
       await load.resumed();
     },
     acknowledges: () => load.acknowledges(),
-    // A broker requests the replacement by itself.
+    // A broker requests the replacement automatically.
     replace: (broker) => broker.ready(),
     hasReplaced: async ({ directory }, realDirectory) =>
       (await generationIn(directory)) > (await generationIn(realDirectory)),

@@ -49,7 +49,7 @@ export const DIRECTORY_FAULTS: readonly DirectoryFault[] = [
 export interface StoredNode {
   readonly name: string;
   readonly directory: string;
-  /** Set by the fault, because it decides whether the node may stop by itself. */
+  /** Set by the fault, because it decides whether the node is expected to stop. */
   condition: Condition;
   /** Resolves once the process runs, because the node may have to wait for others. */
   launch(): Promise<void>;
@@ -65,7 +65,7 @@ export interface StoredCluster<Node extends StoredNode> {
   acknowledges(): Promise<boolean>;
   /** Follows the manual to replace the disk of a node, while the other two are intact. */
   replace(node: Node): Promise<void>;
-  /** Whether the cluster has by itself replaced the disk that is now at `realDirectory`. The node is stopped. */
+  /** Whether the cluster has automatically replaced the disk that is now at `realDirectory`. The node is stopped. */
   hasReplaced(node: Node, realDirectory: string): Promise<boolean>;
 }
 

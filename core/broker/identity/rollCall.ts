@@ -4,7 +4,7 @@ import { diverge, isAhead, lastWriterOf } from "./diskMarks.ts";
 import type { DiskMark, DiskMarks } from "./diskMarks.ts";
 
 /**
- * Decides when a founder's empty disk, or a copy of a disk, may be used. Either may stand in for a disk with later
+ * Decides when a founder's empty disk, or a copy of a disk, may be used. Either may replace a disk with later
  * writes, of which a single voter may be the only one to know, so all of them must have reported their marks.
  */
 export class RollCall {

@@ -150,7 +150,7 @@ export class Transport {
     return this.#host.roster().seats.filter(({ id }) => id !== this.#acquaintances.identity.id);
   }
 
-  /** Precedes every packet, so that whoever has a vote or an acknowledgment also knows of its write. */
+  /** Precedes every packet, so that a peer that receives a vote or an acknowledgment also knows of its write. */
   #announceSync(to: number): void {
     const { synced } = this.#acquaintances;
     if ((this.#told.get(to) ?? synced) >= synced) return;

@@ -15,7 +15,7 @@ export function watchPath(path: string): () => boolean {
 
 /**
  * Like `watchPath`, for a node's directory. The function takes whether the node has stored its identity file: one that
- * appears by itself came with other data, which must not be overwritten.
+ * the node did not write belongs to other data, which must not be overwritten.
  */
 export function watchDirectory(
   folder: string,
