@@ -131,10 +131,10 @@ const rules = [
         "@chronik/core/workshop/engine",
         // Only the page uses these.
         "@chronik/core/sim/base",
-        "@chronik/core/sim/network/messageSelector",
+        "@chronik/core/machines/network/messageSelector",
         "@chronik/core/scenario/paperScripts",
         "@chronik/core/raftCheck",
-        "@chronik/core/sim/run/upgradeOptions",
+        "@chronik/core/run/upgradeOptions",
         "@chronik/core/view/parts",
       ];
       return named.find((name) => !known.includes(name)) ?? null;

@@ -8,7 +8,7 @@ import { basename, resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { describeFileError } from "../core/host/terminal/fileError.ts";
 import { printable } from "../core/host/terminal/printable.ts";
-import type { WorldHooks } from "../core/sim/world/hooks.ts";
+import type { WorldHooks } from "../core/world/hooks.ts";
 import { openingOf } from "../src/share/opening.ts";
 import { otherCourse } from "../src/share/otherCourse.ts";
 import { FILE_BYTES_MAX } from "../core/base/runFileLimits.ts";

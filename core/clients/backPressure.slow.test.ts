@@ -3,12 +3,12 @@ import { encodeBase64 } from "../base/base64.ts";
 import { utf8Encode } from "../base/utf8.ts";
 import type { BrokerEvent } from "../broker/index.ts";
 import { encodeRecordBatch, encodeRequest } from "../wire/index.ts";
-import type { ActionBody } from "../sim/actions/actions.ts";
+import type { ActionBody } from "../actions/actions.ts";
 import type { ProducerSettings } from "./clientSide.ts";
-import { createWorld, replay } from "../sim/world/world.ts";
+import { createWorld, replay } from "../world/world.ts";
 import { checkHistory, logsOf } from "../invariants/historyCheck.ts";
-import { DEFAULT_RUN_OPTIONS } from "../sim/options/runOptions.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 
 const OPTIONS: RunOptions = {
   ...DEFAULT_RUN_OPTIONS,

@@ -12,11 +12,11 @@ import type { ClientProbe, GuestProbe } from "./clientProbe.ts";
 import type { CommittedOffset, InputRecord } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type { IsolationLevel } from "./isolation.ts";
-import type { ClientPayload } from "../sim/network/network.ts";
-import type { Process } from "../sim/node/process.ts";
+import type { ClientPayload } from "../machines/network/network.ts";
+import type { Process } from "../machines/node/process.ts";
 import type { ClientConnection } from "./requests/exchange.ts";
 import type { Interceptor } from "./requests/interceptor.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 
 /**
  * The clients of a world, and their connections to brokers.

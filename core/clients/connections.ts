@@ -12,12 +12,12 @@ import {
   unsupportedVersionResponse,
 } from "../wire/index.ts";
 import type { ClientApi, ClientRequest, ClientResponse } from "../wire/index.ts";
-import { hasResponse } from "../sim/network/network.ts";
-import type { ClientFrame, ClientPayload } from "../sim/network/network.ts";
+import { hasResponse } from "../machines/network/network.ts";
+import type { ClientFrame, ClientPayload } from "../machines/network/network.ts";
 import type { ClientConnection } from "./requests/exchange.ts";
 import type { Intercepted, RequestPayload } from "./requests/interceptor.ts";
 import type { Hit } from "./requests/requestFaults.ts";
-import { CLIENTS_MAX } from "../sim/options/runOptions.ts";
+import { CLIENTS_MAX } from "../machines/options/runOptions.ts";
 import { timed } from "../base/timed.ts";
 import type { ClientHost, ClientOutput, ClientWorld, Guests, GuestsWorld } from "./clientSide.ts";
 import type { Unanswered } from "./history.ts";

@@ -5,7 +5,7 @@ import { ErrorCode, NO_TOPIC_ID } from "../wire/index.ts";
 import type { ClientRequest, ClientResponse, FetchPartitionResponse } from "../wire/index.ts";
 import type { AssignmentChange, ReadRecord, Reply, RequestFacts, Seek } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { ClientHost, ConsumerSettings, Program } from "./clientSide.ts";
 import type { ConsumerProbe } from "./clientProbe.ts";
 import { GroupMember } from "./groupMember.ts";

@@ -2,10 +2,10 @@ import { describe, expect, test } from "vitest";
 import { encodeRecordBatch, encodeRequest, decodeResponse } from "../wire/index.ts";
 import type { ClientApi, ClientRequest, ResponseOf } from "../wire/index.ts";
 import type { SocketAnswer } from "./clientSide.ts";
-import { createWorld, replay } from "../sim/world/world.ts";
-import type { Run } from "../sim/run/run.ts";
-import { threeBrokers } from "../sim/run/scenario.ts";
-import type { World } from "../sim/world/world.ts";
+import { createWorld, replay } from "../world/world.ts";
+import type { Run } from "../run/run.ts";
+import { threeBrokers } from "../run/scenario.ts";
+import type { World } from "../world/world.ts";
 
 const READY_US = 5_000_000;
 const END = { topic: "orders", partition: 0, currentLeaderEpoch: -1, timestampMs: -1 } as const;

@@ -2,9 +2,9 @@ import { assert } from "../base/assert.ts";
 import { decodeBase64 } from "../base/base64.ts";
 import { decodeRequest } from "../wire/index.ts";
 import type { Guests, GuestsWorld, SocketAnswer } from "./clientSide.ts";
-import type { ClientPayload } from "../sim/network/network.ts";
-import type { Process } from "../sim/node/process.ts";
-import { CLIENTS_MAX } from "../sim/options/runOptions.ts";
+import type { ClientPayload } from "../machines/network/network.ts";
+import type { Process } from "../machines/node/process.ts";
+import { CLIENTS_MAX } from "../machines/options/runOptions.ts";
 import type { GuestProbe } from "./clientProbe.ts";
 
 interface Socket {

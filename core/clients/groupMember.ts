@@ -3,8 +3,8 @@ import { allowedSessionTimeoutMs } from "../broker/groups/groupTimeouts.ts";
 import { CoordinatorType, ErrorCode, isRetriable } from "../wire/index.ts";
 import type { ClientRequest, ClientResponse, JoinGroupResponse, RequestOf } from "../wire/index.ts";
 import type { GroupApi, Reply, RequestFacts } from "./history.ts";
-import { DEFAULT_RUN_OPTIONS } from "../sim/options/runOptions.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { ConsumerProbe } from "./clientProbe.ts";
 import type { ClientHost } from "./clientSide.ts";
 import {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { createWorld } from "../sim/world/world.ts";
+import { createWorld } from "../world/world.ts";
 import { scriptedRun } from "../scenario/scriptedRun.ts";
-import type { World } from "../sim/world/world.ts";
+import type { World } from "../world/world.ts";
 
 /** n1 leads orders-0, and n3 is the controller. */
 function worldAfter(script: string): World {

@@ -1,7 +1,7 @@
 import type { NodeId } from "../base/ids.ts";
 import { CoordinatorType, ErrorCode } from "../wire/index.ts";
 import type { ClientRequest, ResponseOf } from "../wire/index.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { ConsumerProbe } from "./clientProbe.ts";
 import type { ClientHost } from "./clientSide.ts";
 import { isFatal } from "./groupMember.ts";

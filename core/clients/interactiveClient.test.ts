@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { leaderEpoch, NO_NODE, nodeId, offset } from "../base/ids.ts";
 import { encodeRecordBatch, ErrorCode } from "../wire/index.ts";
 import type { AdminResponse, ClientResponse } from "../wire/index.ts";
-import { DEFAULT_RUN_OPTIONS } from "../sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
 import type { ClientOperation } from "./clientSide.ts";
 import { InteractiveClient } from "./interactiveClient.ts";
 import { NetworkClient } from "./networkClient.ts";

@@ -24,7 +24,7 @@ import type {
   CreateTopicOperation,
   ProduceOperation,
 } from "./clientSide.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import { isInvalidMetadata, MetadataCache } from "./metadataCache.ts";
 import { INIT_PRODUCER_ID, produceRequest } from "./networkClient.ts";
 import { readBatches } from "./records.ts";

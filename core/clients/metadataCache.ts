@@ -4,7 +4,7 @@ import { partitionKey } from "../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../metadata/clusterMetadata.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../wire/index.ts";
 import type { CurrentLeader, MetadataResponse } from "../wire/index.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { ClientHost } from "./clientSide.ts";
 import type { Attempt, NetworkClient } from "./networkClient.ts";
 

@@ -18,8 +18,8 @@ import type {
   ClientResponse,
   RequestOf,
 } from "../wire/index.ts";
-import { hasResponse } from "../sim/network/network.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import { hasResponse } from "../machines/network/network.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { ClientHost } from "./clientSide.ts";
 import type { Reply, RequestFacts, RequestFrames, RequestOutcome, Unanswered } from "./history.ts";
 import { summarizeAdminReply, summarizeReply } from "./historyLog.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { leaderEpoch, nodeId } from "../base/ids.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../wire/index.ts";
 import type { ClientResponse, CurrentLeader } from "../wire/index.ts";
-import { DEFAULT_RUN_OPTIONS } from "../sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
 import { Producer } from "./producer.ts";
 import { NetworkClient } from "./networkClient.ts";
 import { FakeCluster } from "./testing/fakeCluster.ts";

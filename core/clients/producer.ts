@@ -5,7 +5,7 @@ import { ErrorCode, isRetriable } from "../wire/index.ts";
 import type { ProducePartitionResponse } from "../wire/index.ts";
 import type { RequestFacts } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { ClientHost, ProducerSettings, Program } from "./clientSide.ts";
 import type { ProducerProbe } from "./clientProbe.ts";
 import { isInvalidMetadata, MetadataCache } from "./metadataCache.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { NO_NODE } from "../base/ids.ts";
 import { checkHistory, logsOf } from "../invariants/historyCheck.ts";
-import type { ActionBody } from "../sim/actions/actions.ts";
-import { createWorld } from "../sim/world/world.ts";
-import { DEFAULT_RUN_OPTIONS } from "../sim/options/runOptions.ts";
-import { threeBrokers } from "../sim/run/scenario.ts";
+import type { ActionBody } from "../actions/actions.ts";
+import { createWorld } from "../world/world.ts";
+import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
+import { threeBrokers } from "../run/scenario.ts";
 
 const OPTIONS = { ...DEFAULT_RUN_OPTIONS, rackCount: 3, rackAwareReplicaSelector: true };
 

@@ -1,8 +1,8 @@
 import { splitChance, weighted } from "../base/chance.ts";
 import type { Chance, Weights } from "../base/chance.ts";
 import type { SimWorld } from "./faults/simWorld.ts";
-import { DEFAULT_RUN_OPTIONS } from "../sim/options/runOptions.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import { Director } from "./director.ts";
 import type { Profile } from "./director.ts";
 import { play } from "./player.ts";

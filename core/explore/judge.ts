@@ -1,5 +1,5 @@
 import type { SimRun, SimWorld } from "./faults/simWorld.ts";
-import type { WorldHooks } from "../sim/world/world.ts";
+import type { WorldHooks } from "../world/world.ts";
 import { verdictOf, verdictOfError } from "./verdict.ts";
 import type { Verdict } from "./verdict.ts";
 import { CLUSTER } from "./worlds.ts";

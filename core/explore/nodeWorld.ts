@@ -1,18 +1,18 @@
-import type { ActionWorld } from "../sim/actions/action.ts";
-import { refusalOf, takeAction } from "../sim/actions/actions.ts";
-import type { ActionBody, ActionOf } from "../sim/actions/actions.ts";
-import { networkActions } from "../sim/actions/networkActions.ts";
+import type { ActionWorld } from "../actions/action.ts";
+import { refusalOf, takeAction } from "../actions/actions.ts";
+import type { ActionBody, ActionOf } from "../actions/actions.ts";
+import { networkActions } from "../actions/networkActions.ts";
 import type { Report, Rule, Violation } from "../invariants/checker.ts";
 import type { Call, SimAction, SimNode, SimRun, SimWorld } from "./faults/simWorld.ts";
-import type { Endpoint } from "../sim/network/endpoint.ts";
-import { Network } from "../sim/network/network.ts";
-import type { Flight, NetworkEvent, Payload } from "../sim/network/network.ts";
-import { createNetworkFaults } from "../sim/network/networkFaults.ts";
-import type { NetworkFaults } from "../sim/network/networkFaults.ts";
-import type { ActionResult } from "../sim/run/run.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
-import { Scheduler } from "../sim/world/scheduler.ts";
-import { Trace } from "../sim/world/trace.ts";
+import type { Endpoint } from "../machines/network/endpoint.ts";
+import { Network } from "../machines/network/network.ts";
+import type { Flight, NetworkEvent, Payload } from "../machines/network/network.ts";
+import { createNetworkFaults } from "../machines/network/networkFaults.ts";
+import type { NetworkFaults } from "../machines/network/networkFaults.ts";
+import type { ActionResult } from "../run/run.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
+import { Scheduler } from "../world/scheduler.ts";
+import { Trace } from "../world/trace.ts";
 
 /** A program on one machine, which exchanges messages with the others. */
 export interface WorldNode<C extends Call> extends SimNode {

@@ -1,7 +1,7 @@
 import { requestTimeoutUs } from "../broker/timeouts.ts";
 import type { NodeOf, SimRun, SimWorld } from "./faults/simWorld.ts";
-import { electionUs, type RunOptions } from "../sim/options/runOptions.ts";
-import type { World } from "../sim/world/world.ts";
+import { electionUs, type RunOptions } from "../machines/options/runOptions.ts";
+import type { World } from "../world/world.ts";
 import { resolveAction, NOW } from "./step.ts";
 import type { Patience, Step, StepAction, Trigger, Wait } from "./step.ts";
 import { verdictOf, verdictOfError } from "./verdict.ts";

@@ -1,6 +1,6 @@
 import type { SimRun, SimWorld } from "./faults/simWorld.ts";
-import type { Run } from "../sim/run/run.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import type { Run } from "../run/run.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { Profile } from "./director.ts";
 import type { Step } from "./step.ts";
 import type { Verdict } from "./verdict.ts";

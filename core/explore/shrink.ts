@@ -1,7 +1,7 @@
 import type { SimAction, SimRun } from "./faults/simWorld.ts";
-import { DEFAULT_RUN_OPTIONS, electionUs } from "../sim/options/runOptions.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
-import { changedOptions } from "../sim/run/runText.ts";
+import { DEFAULT_RUN_OPTIONS, electionUs } from "../machines/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
+import { changedOptions } from "../run/runText.ts";
 import { judge } from "./judge.ts";
 import { play } from "./player.ts";
 import { profileOf } from "./profiles/profiles.ts";

@@ -1,10 +1,10 @@
-import type { ActionBody } from "../sim/actions/actions.ts";
+import type { ActionBody } from "../actions/actions.ts";
 import type { MessageActionKind, PlainAction } from "./faults/actor.ts";
 import type { Call, NodeOf, SimWorld } from "./faults/simWorld.ts";
-import { matchingFlights, messageType } from "../sim/network/messageSelector.ts";
-import type { MessageSelector } from "../sim/network/messageSelector.ts";
-import type { Flight } from "../sim/network/network.ts";
-import type { World } from "../sim/world/world.ts";
+import { matchingFlights, messageType } from "../machines/network/messageSelector.ts";
+import type { MessageSelector } from "../machines/network/messageSelector.ts";
+import type { Flight } from "../machines/network/network.ts";
+import type { World } from "../world/world.ts";
 
 /**
  * A step waits for something, and then takes one action. Unlike a timed action, it keeps its meaning when

@@ -1,8 +1,8 @@
 /** The scripts of the portfolio. Each plays the part of a run that follows the setup. */
-import { electionUs } from "../sim/options/runOptions.ts";
+import { electionUs } from "../machines/options/runOptions.ts";
 import type { SimWorld } from "./faults/simWorld.ts";
 import type { Director } from "./director.ts";
-import { isHeld } from "../sim/network/messageSelector.ts";
+import { isHeld } from "../machines/network/messageSelector.ts";
 
 export type Strategy = (director: Director<SimWorld>) => void;
 

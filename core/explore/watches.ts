@@ -1,5 +1,5 @@
 import type { SimNode, SimWorld } from "./faults/simWorld.ts";
-import { messageType } from "../sim/network/messageSelector.ts";
+import { messageType } from "../machines/network/messageSelector.ts";
 
 /** Is called after each timestamp of a wait, and reports the trigger that has fired, if any. */
 type Watch<Node> = () => { readonly trigger: string; readonly process: Node } | null;

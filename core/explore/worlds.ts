@@ -2,8 +2,8 @@ import { isLeader } from "./faults/actor.ts";
 import { remediesOf } from "./faults/remedies.ts";
 import type { Remedy } from "./faults/remedies.ts";
 import type { NodeOf, SimWorld } from "./faults/simWorld.ts";
-import { World } from "../sim/world/world.ts";
-import type { WorldHooks } from "../sim/world/world.ts";
+import { World } from "../world/world.ts";
+import type { WorldHooks } from "../world/world.ts";
 
 /** Creates one kind of world, and reads the state of its nodes. */
 export interface WorldKind<W extends SimWorld = SimWorld> {

@@ -1,5 +1,5 @@
 import type { BrokerInput, BrokerOutput } from "../broker/index.ts";
-import type { NodeProcess } from "../sim/node/process.ts";
+import type { NodeProcess } from "../machines/node/process.ts";
 import type { BrokerRules } from "./brokerRules.ts";
 import type { Breach } from "./checker.ts";
 import type { SyncedLog } from "./protocol/syncedLog.ts";

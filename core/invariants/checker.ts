@@ -1,4 +1,4 @@
-import type { InvariantId } from "../sim/options/invariantIds.ts";
+import type { InvariantId } from "../machines/options/invariantIds.ts";
 import type { RaftStep } from "./raft/raftStep.ts";
 import type { ReplicaStep } from "./partition/replicaWatch.ts";
 import type { StoredState } from "./raft/storageProbe.ts";

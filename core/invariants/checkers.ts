@@ -8,9 +8,9 @@ import type {
   ProduceResponse,
 } from "../wire/index.ts";
 import type { ReplicationRules } from "./replication/replicationRules.ts";
-import type { NodeProcess } from "../sim/node/process.ts";
-import { wantsAudit } from "../sim/options/checkOptions.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import type { NodeProcess } from "../machines/node/process.ts";
+import { wantsAudit } from "../machines/options/checkOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { Audit, CreateAudits } from "./audit.ts";
 import type { BrokerProbe } from "./brokerProbe.ts";
 import type { BrokerRules } from "./brokerRules.ts";
@@ -18,8 +18,8 @@ import type { Breach, Report, Rule, RuleFilter, Violation, Waiver } from "./chec
 import type { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
 import type { DiskHarm } from "./disks.ts";
-import { findInvariantId, INVARIANT_NOUN } from "../sim/options/invariantIds.ts";
-import type { InvariantId } from "../sim/options/invariantIds.ts";
+import { findInvariantId, INVARIANT_NOUN } from "../machines/options/invariantIds.ts";
+import type { InvariantId } from "../machines/options/invariantIds.ts";
 import { LinearizableReads } from "./linearizableReads.ts";
 import type { Loss } from "./partition/partitionHistory.ts";
 import type { Cost } from "./progress/cost.ts";

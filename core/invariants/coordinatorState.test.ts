@@ -4,7 +4,7 @@ import { ShardLog } from "../broker/coordinator/shardLog.ts";
 import { GroupRecords } from "../broker/groups/consumer/groupRecords.ts";
 import { GroupMembers } from "../broker/groups/groupMembers.ts";
 import { decodeTransaction, encodeTransaction } from "../broker/transactions/transactionRecord.ts";
-import { INVARIANT_IDS } from "../sim/options/invariantIds.ts";
+import { INVARIANT_IDS } from "../machines/options/invariantIds.ts";
 import { COORDINATORS_MATCH_LOGS } from "./rules.ts";
 
 const RUNS_MAX = 200;

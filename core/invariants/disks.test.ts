@@ -1,8 +1,8 @@
 import { expect, test, vi } from "vitest";
 import { assert } from "../base/assert.ts";
 import { nodeId } from "../base/ids.ts";
-import { createWorld } from "../sim/world/world.ts";
-import { threeBrokers } from "../sim/run/scenario.ts";
+import { createWorld } from "../world/world.ts";
+import { threeBrokers } from "../run/scenario.ts";
 import { Disks } from "./disks.ts";
 
 const N1 = nodeId(1);

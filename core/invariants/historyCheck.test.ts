@@ -2,11 +2,11 @@ import { describe, expect, test } from "vitest";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
 import { checkHistory, logsOf, lostRecords } from "./historyCheck.ts";
 import type { Logs } from "./historyCheck.ts";
-import type { ActionBody } from "../sim/actions/actions.ts";
+import type { ActionBody } from "../actions/actions.ts";
 import { HistoryLog } from "../clients/historyLog.ts";
-import { createWorld } from "../sim/world/world.ts";
-import { DEFAULT_RUN_OPTIONS } from "../sim/options/runOptions.ts";
-import { threeBrokers } from "../sim/run/scenario.ts";
+import { createWorld } from "../world/world.ts";
+import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
+import { threeBrokers } from "../run/scenario.ts";
 
 const AT = { topic: "t", partition: 0 };
 const T0 = partitionKey("t", 0);

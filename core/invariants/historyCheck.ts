@@ -4,7 +4,7 @@ import { partitionKey } from "../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../metadata/clusterMetadata.ts";
 import { decodeCompressedBatch } from "../wire/codecs.ts";
 import type { RecordBatch } from "../wire/index.ts";
-import { mostUpToDateBroker } from "../sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../machines/node/mostUpToDateBroker.ts";
 import { isMissing, textOf, valueName } from "../clients/records.ts";
 import type {
   AcknowledgedRecord,
@@ -17,7 +17,7 @@ import type {
 import type { ReplicaLog } from "../broker/index.ts";
 import { CommittedData } from "./committedData.ts";
 import { policyOf } from "./partition/topicPolicy.ts";
-import type { Process } from "../sim/node/process.ts";
+import type { Process } from "../machines/node/process.ts";
 
 /** A record in a leader's log. */
 interface LoggedRecord {

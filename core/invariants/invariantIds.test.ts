@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findInvariantId } from "../sim/options/invariantIds.ts";
+import { findInvariantId } from "../machines/options/invariantIds.ts";
 
 /** Stored runs contain these. Never edit them. */
 const STORED = {

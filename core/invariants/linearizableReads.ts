@@ -1,7 +1,7 @@
 import { nodeName } from "../base/format.ts";
 import type { Broker, BrokerInput } from "../broker/index.ts";
 import { METADATA_GROUP } from "../broker/storage/walStorage.ts";
-import type { NodeProcess } from "../sim/node/process.ts";
+import type { NodeProcess } from "../machines/node/process.ts";
 import type { Report } from "./checker.ts";
 import { READS_LINEARIZABLE } from "./rules.ts";
 import { touchedIn } from "./touchedPartitions.ts";

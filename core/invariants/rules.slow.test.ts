@@ -22,12 +22,12 @@ import { Raft } from "../raft/raft.ts";
 import { RawNode } from "../raft/rawNode.ts";
 import { ProgressTracker } from "../raft/membership/tracker.ts";
 import { WalWriter } from "../wal/index.ts";
-import type { ActionBody } from "../sim/actions/actions.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
-import { threeBrokers } from "../sim/run/scenario.ts";
+import type { ActionBody } from "../actions/actions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
+import { threeBrokers } from "../run/scenario.ts";
 import { AuditedWorld } from "../../verify/audits/auditedWorld.ts";
 import { checkAssignments } from "./protocol/assignments.ts";
-import { INVARIANT_IDS } from "../sim/options/invariantIds.ts";
+import { INVARIANT_IDS } from "../machines/options/invariantIds.ts";
 import { EARLY_INVARIANTS } from "./rules.ts";
 
 const SECOND_US = 1_000_000;

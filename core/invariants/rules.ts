@@ -1,5 +1,5 @@
 import type { Invariant, Rule } from "./checker.ts";
-import type { InvariantId } from "../sim/options/invariantIds.ts";
+import type { InvariantId } from "../machines/options/invariantIds.ts";
 
 const safety = (id: InvariantId, name: string, meaning: string): Invariant => ({
   id,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { scriptedRun } from "../scenario/scriptedRun.ts";
-import { World } from "../sim/world/world.ts";
-import { ReadHistory } from "../sim/world/readHistory.ts";
+import { World } from "../world/world.ts";
+import { ReadHistory } from "../world/readHistory.ts";
 
 /** The result of each operation, after n3 has missed the creation of a topic. */
 function resultsOf(script: string): string[] {

@@ -1,6 +1,6 @@
 import { KeyHistory } from "../invariants/linearizability.ts";
 import type { KeyRequest, KeyResult } from "../invariants/linearizability.ts";
-import type { MessageBody } from "../sim/network/network.ts";
+import type { MessageBody } from "../machines/network/network.ts";
 import type { NodeHost } from "./programNode.ts";
 import { CLIENT_COUNT } from "./protocol.ts";
 import { addClientEvent, type ClientEvent } from "./recording.ts";

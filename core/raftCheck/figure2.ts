@@ -4,7 +4,7 @@
  */
 import { formatSeconds, nodeName } from "../base/format.ts";
 import type { NodeId } from "../base/ids.ts";
-import type { Payload } from "../sim/network/network.ts";
+import type { Payload } from "../machines/network/network.ts";
 import { fieldOf, outcomeOf } from "./messageFields.ts";
 import {
   compareLogs,

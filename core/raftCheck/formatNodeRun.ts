@@ -1,8 +1,8 @@
-import { RELEASE } from "../sim/run/release.ts";
-import { changedOptions, STORED_DEFAULTS } from "../sim/run/runText.ts";
+import { RELEASE } from "../run/release.ts";
+import { changedOptions, STORED_DEFAULTS } from "../run/runText.ts";
 import type { NodeRun } from "./nodeRun.ts";
 import type { Message, NodeStep } from "./recording.ts";
-import type { MessageBody } from "../sim/network/network.ts";
+import type { MessageBody } from "../machines/network/network.ts";
 import type { Exchange } from "./protocol.ts";
 
 export const NODE_RUN_FORMAT = "chronik-node-run";

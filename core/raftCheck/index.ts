@@ -1,6 +1,6 @@
 /** The page's entry point for node runs. It is not published: the protocol and the file are the interface. */
 export type { KeyHistory } from "../invariants/linearizability.ts";
-export { electionUs } from "../sim/options/runOptions.ts";
+export { electionUs } from "../machines/options/runOptions.ts";
 export { RECENT_US } from "../base/recent.ts";
 export { fieldOf, isResponse, outcomeOf, plainName, requestType } from "./messageFields.ts";
 export { describeNodeAction } from "./nodeRun.ts";

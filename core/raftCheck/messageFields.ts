@@ -1,5 +1,5 @@
 /** Reads the conventional fields of a peer message, however the program spells them. */
-import type { MessageBody } from "../sim/network/network.ts";
+import type { MessageBody } from "../machines/network/network.ts";
 
 const RESPONSE_SUFFIX = /(_res|_ok|reply|resp|response)$/i;
 

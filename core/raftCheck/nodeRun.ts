@@ -1,6 +1,6 @@
 import { nodeName } from "../base/format.ts";
 import { plainText, say } from "../base/richText.ts";
-import { actionDescription } from "../sim/actions/actions.ts";
+import { actionDescription } from "../actions/actions.ts";
 import type { Verdict } from "../explore/verdict.ts";
 import type { Diagnosis } from "./figure2.ts";
 import { excerpt } from "./json.ts";

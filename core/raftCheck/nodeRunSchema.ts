@@ -14,10 +14,10 @@ import {
   text,
 } from "../base/field.ts";
 import type { Field, FieldTable } from "../base/field.ts";
-import { actionError, TIME_MAX_US } from "../sim/actions/actions.ts";
-import { NODES_MAX } from "../sim/options/runOptions.ts";
-import { RUN_HEADER_FIELDS, runOptionsError } from "../sim/run/runSchema.ts";
-import { STORED_DEFAULTS } from "../sim/run/runText.ts";
+import { actionError, TIME_MAX_US } from "../actions/actions.ts";
+import { NODES_MAX } from "../machines/options/runOptions.ts";
+import { RUN_HEADER_FIELDS, runOptionsError } from "../run/runSchema.ts";
+import { STORED_DEFAULTS } from "../run/runText.ts";
 import { fieldsError } from "./exchange.ts";
 import { NODE_RUN_FORMAT } from "./formatNodeRun.ts";
 import { CLIENT_COUNT, namesIn, RUN_STEPS_MAX, STAGES } from "./protocol.ts";

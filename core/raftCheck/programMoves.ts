@@ -1,8 +1,8 @@
 /** The requests, faults and rounds of the profile in `program.ts`. */
 import { disturb, isolate, reboot, rebootAll } from "../explore/faults/moves.ts";
-import { isHeld } from "../sim/network/messageSelector.ts";
-import { HEALTHY_LINK } from "../sim/network/linkFaults.ts";
-import type { Flight } from "../sim/network/network.ts";
+import { isHeld } from "../machines/network/messageSelector.ts";
+import { HEALTHY_LINK } from "../machines/network/linkFaults.ts";
+import type { Flight } from "../machines/network/network.ts";
 import { compareLogs, lastIndex, matchIndex, snapshotIndex } from "./nodeState.ts";
 import type { ProgramNode } from "./programNode.ts";
 import type { ProgramWorld } from "./programWorld.ts";

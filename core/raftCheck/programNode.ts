@@ -1,13 +1,13 @@
 import { nodeName } from "../base/format.ts";
 import type { NodeId } from "../base/ids.ts";
-import { TIME_MAX_US } from "../sim/actions/actions.ts";
-import type { ActionBody } from "../sim/actions/actions.ts";
-import { electionUs } from "../sim/options/runOptions.ts";
+import { TIME_MAX_US } from "../actions/actions.ts";
+import type { ActionBody } from "../actions/actions.ts";
+import { electionUs } from "../machines/options/runOptions.ts";
 import { splitChance } from "../base/chance.ts";
 import type { Chance } from "../base/chance.ts";
 import type { Violation } from "../invariants/checker.ts";
 import type { WorldNode } from "../explore/nodeWorld.ts";
-import type { MessageBody } from "../sim/network/network.ts";
+import type { MessageBody } from "../machines/network/network.ts";
 import { stateAfter } from "./nodeState.ts";
 import type { ProgramCall, ProgramOptions } from "./programRun.ts";
 import type { Exchange, Feature, NodeState } from "./protocol.ts";

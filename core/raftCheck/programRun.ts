@@ -1,6 +1,6 @@
-import type { Action } from "../sim/actions/actions.ts";
+import type { Action } from "../actions/actions.ts";
 import type { Call, SimRun } from "../explore/faults/simWorld.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { StageName } from "./protocol.ts";
 
 /** The world reads only the `Run` options about nodes, ticks, latencies, timeouts, fsyncs and snapshots. */

@@ -3,7 +3,7 @@ import { Explorer } from "../explore/explorer.ts";
 import { programProfile } from "./profile.ts";
 import type { Finding } from "../explore/search.ts";
 import { shrink } from "../explore/shrink.ts";
-import { electionUs, type RunOptions } from "../sim/options/runOptions.ts";
+import { electionUs, type RunOptions } from "../machines/options/runOptions.ts";
 import { stepError } from "./exchange.ts";
 import { excerpt } from "./json.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { DEFAULT_RUN_OPTIONS } from "../sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
 import { formatNodeRun } from "./formatNodeRun.ts";
 import { ProgramWorld } from "./programWorld.ts";
 import { functionProgram, ProgramError } from "./protocol.ts";

@@ -1,7 +1,7 @@
 import { formatList } from "../base/format.ts";
 import type { Report, Rule } from "../invariants/checker.ts";
 import { ENTRIES_APPLIED, LEADER_ELECTED, LOGS_BOUNDED } from "../invariants/rules.ts";
-import { electionUs } from "../sim/options/runOptions.ts";
+import { electionUs } from "../machines/options/runOptions.ts";
 import type { Clients } from "./clients.ts";
 import { snapshotIndex } from "./nodeState.ts";
 import type { NodeHost, ProgramNode } from "./programNode.ts";

@@ -1,5 +1,5 @@
 /** The node protocol, through which the simulator drives a Raft in any language (`docs/formats.md#the-node-protocol`). */
-import type { MessageBody } from "../sim/network/network.ts";
+import type { MessageBody } from "../machines/network/network.ts";
 
 export const PROTOCOL_VERSION = 1;
 export const STEP_LINES_MAX = 1_000;

@@ -2,8 +2,8 @@
 import type { NodeId } from "../base/ids.ts";
 import { KeyHistory } from "../invariants/linearizability.ts";
 import type { KeyRequest, KeyResult } from "../invariants/linearizability.ts";
-import type { Cut, LinkFault } from "../sim/network/linkFaults.ts";
-import type { Flight, ProgramPayload } from "../sim/network/network.ts";
+import type { Cut, LinkFault } from "../machines/network/linkFaults.ts";
+import type { Flight, ProgramPayload } from "../machines/network/network.ts";
 import type { Exchange, NodeState } from "./protocol.ts";
 
 /** Each list is in time order. */

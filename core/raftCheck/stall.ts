@@ -2,8 +2,8 @@
 import { formatSeconds } from "../base/format.ts";
 import { ENTRIES_APPLIED, LEADER_ELECTED, LOGS_BOUNDED } from "../invariants/rules.ts";
 import type { Verdict } from "../explore/verdict.ts";
-import type { MessageBody } from "../sim/network/network.ts";
-import { electionUs } from "../sim/options/runOptions.ts";
+import type { MessageBody } from "../machines/network/network.ts";
+import { electionUs } from "../machines/options/runOptions.ts";
 import { excerpt } from "./json.ts";
 import { isResponse, outcomeOf } from "./messageFields.ts";
 import type { Stall } from "./nodeRun.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DEFAULT_RUN_OPTIONS } from "../sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
 import { diagnose } from "./figure2.ts";
 import { ProgramWorld } from "./programWorld.ts";
 import { functionProgram } from "./protocol.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { NO_TOPIC_ID } from "../wire/index.ts";
-import { mostUpToDateBroker } from "../sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../machines/node/mostUpToDateBroker.ts";
 import { formatReport } from "./formatReport.ts";
 import { ScriptedRun } from "./testing/scriptedRun.ts";
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { encodeRecordBatch, encodeRequest, offset } from "../wire/index.ts";
 import type { RecordBatchInput } from "../wire/index.ts";
-import type { Action, ActionBody } from "../sim/actions/actions.ts";
-import { INVARIANT_IDS } from "../sim/options/invariantIds.ts";
-import { mostUpToDateBroker } from "../sim/node/mostUpToDateBroker.ts";
-import { DEFAULT_RUN_OPTIONS } from "../sim/options/runOptions.ts";
-import type { Run } from "../sim/run/run.ts";
-import { replay } from "../sim/world/world.ts";
+import type { Action, ActionBody } from "../actions/actions.ts";
+import { INVARIANT_IDS } from "../machines/options/invariantIds.ts";
+import { mostUpToDateBroker } from "../machines/node/mostUpToDateBroker.ts";
+import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
+import type { Run } from "../run/run.ts";
+import { replay } from "../world/world.ts";
 import { reportOf } from "./report.ts";
 
 const READY_US = 6_000_000;

@@ -1,4 +1,4 @@
-import type { Run } from "../sim/run/run.ts";
+import type { Run } from "../run/run.ts";
 import { mergeSteps } from "./facts/faults.ts";
 import { playRecorded } from "./facts/recordedRun.ts";
 import type { RecordedRun } from "./facts/recordedRun.ts";

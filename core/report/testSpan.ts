@@ -1,8 +1,8 @@
 import { decodeBase64 } from "../base/base64.ts";
 import { apiOfKey } from "../wire/index.ts";
-import type { Action } from "../sim/actions/actions.ts";
+import type { Action } from "../actions/actions.ts";
 import { OWN_CLIENT_ID } from "../clients/requests/exchange.ts";
-import type { Run } from "../sim/run/run.ts";
+import type { Run } from "../run/run.ts";
 import type { ReportSpan } from "./runReport.ts";
 
 /**

@@ -3,7 +3,7 @@ import { checkHistory, logsOf, lostRecords } from "../invariants/historyCheck.ts
 import type { HistoryReport } from "../invariants/historyCheck.ts";
 import type { AcknowledgedRecord, History } from "../clients/history.ts";
 import { errorName } from "../wire/index.ts";
-import type { World } from "../sim/world/world.ts";
+import type { World } from "../world/world.ts";
 import { nameOf, namesText } from "./recordsText.ts";
 
 /** Totals over the history of all clients. */

@@ -1,10 +1,10 @@
 import { DirectiveError } from "./datadriven/arguments.ts";
 import { parseCommandLine } from "./datadriven/dataFile.ts";
 import type { Directive } from "./datadriven/dataFile.ts";
-import type { Action } from "../sim/actions/actions.ts";
-import type { Run } from "../sim/run/run.ts";
-import { BaseWorld } from "../sim/world/baseWorld.ts";
-import type { World } from "../sim/world/world.ts";
+import type { Action } from "../actions/actions.ts";
+import type { Run } from "../run/run.ts";
+import { BaseWorld } from "../world/baseWorld.ts";
+import type { World } from "../world/world.ts";
 import { checkClaim, factOf } from "./claim.ts";
 import { Tally } from "./tally.ts";
 

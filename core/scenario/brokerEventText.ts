@@ -4,7 +4,7 @@ import { NO_NODE } from "../base/ids.ts";
 import type { BrokerEvent } from "../broker/event.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
 import { errorName } from "../wire/index.ts";
-import type { WorldEvent } from "../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../world/worldEvent.ts";
 import { names } from "./eventText.ts";
 import { formatRange } from "./logText.ts";
 import { messageText } from "./messageText.ts";

@@ -2,7 +2,7 @@ import { hexWord } from "../base/hex.ts";
 import { nodeName } from "../base/format.ts";
 import type { ClusterMetadata } from "../metadata/index.ts";
 import { metadataHash, partitionKey } from "../metadata/index.ts";
-import type { World } from "../sim/world/world.ts";
+import type { World } from "../world/world.ts";
 
 export const hashOf = (metadata: ClusterMetadata): string => hexWord(metadataHash(metadata));
 

@@ -1,6 +1,6 @@
-import { coordinatorsOf } from "../sim/actions/groupActions.ts";
+import { coordinatorsOf } from "../actions/groupActions.ts";
 import type { AssignmentChange } from "../clients/history.ts";
-import type { World } from "../sim/world/world.ts";
+import type { World } from "../world/world.ts";
 
 /** The state of a consumer group, and the partitions that its running consumers read. */
 export function consumerGroupFacts(

@@ -3,8 +3,8 @@ import type { NodeId } from "../base/ids.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
 import { recoverWal, segmentOfFileName, snapshotOfFileName } from "../wal/index.ts";
 import type { WalRecord } from "../wal/index.ts";
-import { DISK_FAULTS } from "../sim/disk/diskFaults.ts";
-import type { DiskFile, DiskFaults, DiskProbe } from "../sim/disk/diskFaults.ts";
+import { DISK_FAULTS } from "../machines/disk/diskFaults.ts";
+import type { DiskFile, DiskFaults, DiskProbe } from "../machines/disk/diskFaults.ts";
 import { hardStateText } from "./eventText.ts";
 import { formatRange } from "./logText.ts";
 

@@ -3,9 +3,9 @@ import { index, NO_NODE } from "../base/ids.ts";
 import { nodeOfMember } from "../broker/consensus/memberId.ts";
 import type { Broker } from "../broker/index.ts";
 import type { RaftStatus } from "../raft/index.ts";
-import type { ReadHistory } from "../sim/world/readHistory.ts";
-import type { Process } from "../sim/node/process.ts";
-import type { World } from "../sim/world/world.ts";
+import type { ReadHistory } from "../world/readHistory.ts";
+import type { Process } from "../machines/node/process.ts";
+import type { World } from "../world/world.ts";
 import { names } from "./eventText.ts";
 import { loopOf } from "./nodeFacts.ts";
 

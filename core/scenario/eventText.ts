@@ -2,7 +2,7 @@ import { nodeName } from "../base/format.ts";
 import type { NodeId } from "../base/ids.ts";
 import type { BrokerEvent } from "../broker/event.ts";
 import type { HardState } from "../raft/message.ts";
-import type { WorldEvent } from "../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../world/worldEvent.ts";
 
 /**
  * Describes an event that the `events` directive prints by default: leader changes, membership, and storage

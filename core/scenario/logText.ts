@@ -3,7 +3,7 @@ import { assert } from "../base/assert.ts";
 import { index } from "../base/ids.ts";
 import type { Index } from "../base/ids.ts";
 import type { Broker } from "../broker/index.ts";
-import type { Process } from "../sim/node/process.ts";
+import type { Process } from "../machines/node/process.ts";
 import { hardStateText } from "./eventText.ts";
 
 /** One row per node with its role and Raft state, which is read from disk if the node has crashed. */

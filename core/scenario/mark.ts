@@ -7,7 +7,7 @@ import type { StoredBatch } from "../broker/index.ts";
 import type { PartitionKey } from "../metadata/clusterMetadata.ts";
 import type { Entry, HardState } from "../raft/message.ts";
 import { isSameEntry } from "../invariants/raft/raftStep.ts";
-import type { World } from "../sim/world/world.ts";
+import type { World } from "../world/world.ts";
 import { hardStateText } from "./eventText.ts";
 import { formatRange } from "./logText.ts";
 

@@ -6,9 +6,9 @@ import {
   valueOf,
 } from "./datadriven/arguments.ts";
 import type { Directive } from "./datadriven/dataFile.ts";
-import type { Flight, Payload } from "../sim/network/network.ts";
-import type { World } from "../sim/world/world.ts";
-import { payloadName } from "../sim/network/payloadName.ts";
+import type { Flight, Payload } from "../machines/network/network.ts";
+import type { World } from "../world/world.ts";
+import { payloadName } from "../machines/network/payloadName.ts";
 
 const WITHIN_US = 10_000_000;
 

@@ -4,8 +4,8 @@ import { NO_NODE } from "../base/ids.ts";
 import type { Index } from "../base/ids.ts";
 import { nodeOfMember } from "../broker/consensus/memberId.ts";
 import type { Broker } from "../broker/index.ts";
-import type { Process } from "../sim/node/process.ts";
-import type { World } from "../sim/world/world.ts";
+import type { Process } from "../machines/node/process.ts";
+import type { World } from "../world/world.ts";
 import { voteName } from "./eventText.ts";
 
 type Loop = Pick<Broker, "raft" | "storage" | "openReady" | "lastSyncedReady">;

@@ -1,5 +1,5 @@
-import type { Run } from "../sim/run/run.ts";
-import { World } from "../sim/world/world.ts";
+import type { Run } from "../run/run.ts";
+import { World } from "../world/world.ts";
 import { BaseObserver } from "./baseObserver.ts";
 
 /** Simulates a run in a world of its own, one change at a time, and evaluates claims about that world. */

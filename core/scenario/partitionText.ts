@@ -3,9 +3,9 @@ import type { NodeId } from "../base/ids.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
 import type { PartitionKey, PartitionMetadata } from "../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../wire/index.ts";
-import { mostUpToDateBroker } from "../sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../machines/node/mostUpToDateBroker.ts";
 import type { RequestRecord } from "../clients/history.ts";
-import type { World } from "../sim/world/world.ts";
+import type { World } from "../world/world.ts";
 import { names } from "./eventText.ts";
 import { nameOf, recordsOf } from "./recordsText.ts";
 

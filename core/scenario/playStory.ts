@@ -2,7 +2,7 @@ import type { Part } from "./datadriven/dataFile.ts";
 import { parsedText } from "./datadriven/dataFile.ts";
 import { replayWith } from "./datadriven/replay.ts";
 import type { Outcome } from "./datadriven/replay.ts";
-import type { Run } from "../sim/run/run.ts";
+import type { Run } from "../run/run.ts";
 import { StoryWorld } from "./storyWorld.ts";
 
 /** The result of playing a scenario file. */

@@ -3,8 +3,8 @@ import { DirectiveError } from "./datadriven/arguments.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
 import type { PartitionMetadata } from "../metadata/index.ts";
 import { partitionOfKey } from "../wire/partitioner.ts";
-import { mostUpToDateBroker } from "../sim/node/mostUpToDateBroker.ts";
-import type { World } from "../sim/world/world.ts";
+import { mostUpToDateBroker } from "../machines/node/mostUpToDateBroker.ts";
+import type { World } from "../world/world.ts";
 
 /** The partition to which each key of a topic hashes. */
 export function hashFacts({ processes }: World, topic = ""): (key: string) => string {

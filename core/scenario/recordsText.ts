@@ -5,7 +5,7 @@ import type { PartitionKey } from "../metadata/clusterMetadata.ts";
 import { decodeCompressedBatch } from "../wire/codecs.ts";
 import { readMarker } from "../wire/recordBatch.ts";
 import { textOf, valueName } from "../clients/records.ts";
-import type { World } from "../sim/world/world.ts";
+import type { World } from "../world/world.ts";
 import { formatRange } from "./logText.ts";
 
 /** A record in a replica, with its name in transcripts. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { sampled } from "../base/testScale.contract.ts";
-import { createWorld } from "../sim/world/world.ts";
+import { createWorld } from "../world/world.ts";
 import { accountOf } from "./accountText.ts";
 import { SCENARIOS } from "./scenarios.ts";
 

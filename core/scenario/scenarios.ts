@@ -1,6 +1,6 @@
 import { FIGURE_7, FIGURE_8, FIGURE_8C, byHand, emptyLogs } from "./paperScripts.ts";
-import type { Run } from "../sim/run/run.ts";
-import { firstVisit } from "../sim/run/scenario.ts";
+import type { Run } from "../run/run.ts";
+import { firstVisit } from "../run/scenario.ts";
 import { scriptedRun } from "./scriptedRun.ts";
 
 /** A built-in run, with the texts shown in the scenario list. */

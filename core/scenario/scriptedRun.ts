@@ -1,8 +1,8 @@
 import { bareKeys, DirectiveError, valueOf } from "./datadriven/arguments.ts";
 import { parseCommandLine } from "./datadriven/dataFile.ts";
 import type { Directive } from "./datadriven/dataFile.ts";
-import type { Action } from "../sim/actions/actions.ts";
-import type { Run } from "../sim/run/run.ts";
+import type { Action } from "../actions/actions.ts";
+import type { Run } from "../run/run.ts";
 import { actionOf } from "./storyAction.ts";
 import { parseCluster, durationUs } from "./storyArguments.ts";
 

@@ -9,10 +9,14 @@ import {
 } from "./datadriven/arguments.ts";
 import type { Directive } from "./datadriven/dataFile.ts";
 import type { AdminCommand } from "../wire/index.ts";
-import { isActionKind, tableOf } from "../sim/actions/actions.ts";
-import type { ActionBody } from "../sim/actions/actions.ts";
-import { formatSelector, messageField, parseSelector } from "../sim/network/messageSelector.ts";
-import type { MessageSelector } from "../sim/network/messageSelector.ts";
+import { isActionKind, tableOf } from "../actions/actions.ts";
+import type { ActionBody } from "../actions/actions.ts";
+import {
+  formatSelector,
+  messageField,
+  parseSelector,
+} from "../machines/network/messageSelector.ts";
+import type { MessageSelector } from "../machines/network/messageSelector.ts";
 
 /**
  * Converts between actions and directives. A directive has the action's kind, its positional `words`, and the

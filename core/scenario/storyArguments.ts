@@ -3,10 +3,10 @@ import { nodeId } from "../base/ids.ts";
 import type { NodeId } from "../base/ids.ts";
 import { bareKeys, DirectiveError, valueOf, wholeNumber } from "./datadriven/arguments.ts";
 import type { Directive } from "./datadriven/dataFile.ts";
-import { completeRunOptions, RUN_OPTIONS } from "../sim/options/runOptions.ts";
-import type { RunOptions } from "../sim/options/runOptions.ts";
-import { runOptionsError } from "../sim/run/runSchema.ts";
-import { RETIRED_OPTIONS, upgradeOptions } from "../sim/run/upgradeOptions.ts";
+import { completeRunOptions, RUN_OPTIONS } from "../machines/options/runOptions.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
+import { runOptionsError } from "../run/runSchema.ts";
+import { RETIRED_OPTIONS, upgradeOptions } from "../run/upgradeOptions.ts";
 import { parseValue } from "./storyAction.ts";
 
 /** Parsers for directive arguments. They throw a `DirectiveError` on invalid input. */

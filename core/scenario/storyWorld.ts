@@ -11,12 +11,12 @@ import {
   valuesOf,
 } from "./datadriven/arguments.ts";
 import type { Directive } from "./datadriven/dataFile.ts";
-import { isActionKind, TIME_MAX_US } from "../sim/actions/actions.ts";
-import type { ActionBody } from "../sim/actions/actions.ts";
-import { createWorld } from "../sim/world/world.ts";
-import type { Run } from "../sim/run/run.ts";
-import type { World } from "../sim/world/world.ts";
-import type { WorldEvent } from "../sim/world/worldEvent.ts";
+import { isActionKind, TIME_MAX_US } from "../actions/actions.ts";
+import type { ActionBody } from "../actions/actions.ts";
+import { createWorld } from "../world/world.ts";
+import type { Run } from "../run/run.ts";
+import type { World } from "../world/world.ts";
+import type { WorldEvent } from "../world/worldEvent.ts";
 import { accountText } from "./accountText.ts";
 import { responseText } from "./responseText.ts";
 import { brokerEventText } from "./brokerEventText.ts";

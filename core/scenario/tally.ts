@@ -1,7 +1,7 @@
 import { nodeName } from "../base/format.ts";
 import { errorName } from "../wire/index.ts";
-import { ReadHistory } from "../sim/world/readHistory.ts";
-import type { WorldEvent } from "../sim/world/worldEvent.ts";
+import { ReadHistory } from "../world/readHistory.ts";
+import type { WorldEvent } from "../world/worldEvent.ts";
 
 /** Counts the events in a world. */
 export class Tally {

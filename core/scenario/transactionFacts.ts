@@ -2,8 +2,8 @@ import { nodeName } from "../base/format.ts";
 import { partitionOfKey } from "../broker/coordinator/partitionOfKey.ts";
 import { TRANSACTIONS_TOPIC } from "../broker/replicas/internalTopic.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
-import { mostUpToDateBroker } from "../sim/node/mostUpToDateBroker.ts";
-import type { World } from "../sim/world/world.ts";
+import { mostUpToDateBroker } from "../machines/node/mostUpToDateBroker.ts";
+import type { World } from "../world/world.ts";
 
 /** The replicated state of a transactional id at its coordinator, and what its producers have done. */
 export function transactionFacts(

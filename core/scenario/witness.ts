@@ -1,4 +1,4 @@
-import type { Run } from "../sim/run/run.ts";
+import type { Run } from "../run/run.ts";
 import { Observer } from "./observer.ts";
 
 /** The conditions that a witness evaluates, in the syntax of the `claim` directive. */

@@ -1,5 +1,5 @@
 /** The part of the simulator that is in the page's first download. The package does not export it. */
-export { fitsBaseWorld } from "./options/checkOptions.ts";
+export { fitsBaseWorld } from "../machines/options/checkOptions.ts";
 export { BaseObserver } from "../scenario/baseObserver.ts";
-export { BaseWorld } from "./world/baseWorld.ts";
-export { pageOptions } from "./options/presets.ts";
+export { BaseWorld } from "../world/baseWorld.ts";
+export { pageOptions } from "../machines/options/presets.ts";

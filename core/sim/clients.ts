@@ -4,8 +4,8 @@
  * @module
  */
 
-export { createWorld, replay } from "./world/world.ts";
-export { refusalOf, takeAction } from "./actions/actions.ts";
+export { createWorld, replay } from "../world/world.ts";
+export { refusalOf, takeAction } from "../actions/actions.ts";
 export { createClients } from "../clients/clients.ts";
 export type { SocketAnswer } from "../clients/clientSide.ts";
 export { HistoryLog } from "../clients/historyLog.ts";

@@ -13,9 +13,9 @@ export type {
   ConnectAction,
   SendAction,
   SyncWallClockAction,
-} from "./actions/externalClientActions.ts";
-export { CauseLog } from "./world/causeLog.ts";
-export type { CausedEvent, Delivery, HistoryKind, Turn } from "./world/causeLog.ts";
+} from "../actions/externalClientActions.ts";
+export { CauseLog } from "../world/causeLog.ts";
+export type { CausedEvent, Delivery, HistoryKind, Turn } from "../world/causeLog.ts";
 export type {
   ClientProbe,
   ConsumerProbe,
@@ -26,8 +26,8 @@ export type {
 export type { Reply } from "../clients/history.ts";
 export type { Rule, Violation, ViolationSite, Waiver } from "../invariants/checker.ts";
 export type { Loss } from "../invariants/partition/partitionHistory.ts";
-export type { DiskWrite } from "./disk/disk.ts";
-export { DISK_FAULTS, DISK_FAULT_TABLE, NO_DISK_FAULTS } from "./disk/diskFaults.ts";
+export type { DiskWrite } from "../machines/disk/disk.ts";
+export { DISK_FAULTS, DISK_FAULT_TABLE, NO_DISK_FAULTS } from "../machines/disk/diskFaults.ts";
 export type {
   DiskBackup,
   RestoreMethod,
@@ -38,8 +38,8 @@ export type {
   DiskFile,
   DiskLabel,
   DiskProbe,
-} from "./disk/diskFaults.ts";
-export type { Endpoint } from "./network/endpoint.ts";
+} from "../machines/disk/diskFaults.ts";
+export type { Endpoint } from "../machines/network/endpoint.ts";
 export type {
   AcknowledgedRecord,
   AssignmentChange,
@@ -63,7 +63,12 @@ export type {
   UnacknowledgedRecord,
   Unanswered,
 } from "../clients/history.ts";
-export type { Cut, LinkChange, LinkFault, NetworkSettings } from "./network/linkFaults.ts";
+export type {
+  Cut,
+  LinkChange,
+  LinkFault,
+  NetworkSettings,
+} from "../machines/network/linkFaults.ts";
 export type {
   ClientFrame,
   ClientPayload,
@@ -71,49 +76,49 @@ export type {
   MessageBody,
   Payload,
   ProgramPayload,
-} from "./network/network.ts";
-export type { NodeClock } from "./node/nodeClock.ts";
-export type { Process } from "./node/process.ts";
+} from "../machines/network/network.ts";
+export type { NodeClock } from "../machines/node/nodeClock.ts";
+export type { Process } from "../machines/node/process.ts";
 export { RECENT_US } from "../base/recent.ts";
-export { FIRST_RELEASE, RELEASE } from "./run/release.ts";
+export { FIRST_RELEASE, RELEASE } from "../run/release.ts";
 export {
   CLIENTS_MAX,
   DEFAULT_RUN_OPTIONS,
   NODES_MAX,
   WALL_CLOCK_MAX_MS,
-} from "./options/runOptions.ts";
-export type { Codecs } from "./run/brokerSettings.ts";
-export type { Action, ActionBody, ActionOf } from "./actions/actions.ts";
-export type { ActionResult, Run } from "./run/run.ts";
-export type { RunOptions } from "./options/runOptions.ts";
-export type { Recording } from "./run/run.ts";
-export { firstVisit, threeBrokers } from "./run/scenario.ts";
-export type { MessageSelector } from "./network/messageSelector.ts";
-export { World } from "./world/world.ts";
-export type { SteppedWorld } from "./world/hooks.ts";
-export type { WorldHooks } from "./world/world.ts";
-export type { SimulationEvent, WorldEvent } from "./world/worldEvent.ts";
-export type { ActionTable, ActionWorld } from "./actions/action.ts";
+} from "../machines/options/runOptions.ts";
+export type { Codecs } from "../run/brokerSettings.ts";
+export type { Action, ActionBody, ActionOf } from "../actions/actions.ts";
+export type { ActionResult, Run } from "../run/run.ts";
+export type { RunOptions } from "../machines/options/runOptions.ts";
+export type { Recording } from "../run/run.ts";
+export { firstVisit, threeBrokers } from "../run/scenario.ts";
+export type { MessageSelector } from "../machines/network/messageSelector.ts";
+export { World } from "../world/world.ts";
+export type { SteppedWorld } from "../world/hooks.ts";
+export type { WorldHooks } from "../world/world.ts";
+export type { SimulationEvent, WorldEvent } from "../world/worldEvent.ts";
+export type { ActionTable, ActionWorld } from "../actions/action.ts";
 export type { ClientSide, ClientWorld, Guests, GuestsWorld } from "../clients/clientSide.ts";
 export type { TransactionStep } from "../clients/clientSide.ts";
 export type { MaxVersions } from "../clients/versions.ts";
-export type { Tables } from "./actions/actions.ts";
+export type { Tables } from "../actions/actions.ts";
 export type {
   AdminAction,
   ResendAction,
   StartConsumerAction,
   StartProducerAction,
   StopClientAction,
-} from "./actions/clientActions.ts";
+} from "../actions/clientActions.ts";
 export type {
   ReadMetadataAction,
   ReadRecordAction,
   SetCheckQuorumAction,
   SetPreVoteAction,
-} from "./actions/raftActions.ts";
-export type { AddVoterAction, SetVotersAction } from "./actions/voterActions.ts";
-export type { RetireTopicAction } from "./actions/retireTopic.ts";
-export type { DiskFaultAction, FlipBitAction, RestoreDiskAction } from "./actions/diskActions.ts";
+} from "../actions/raftActions.ts";
+export type { AddVoterAction, SetVotersAction } from "../actions/voterActions.ts";
+export type { RetireTopicAction } from "../actions/retireTopic.ts";
+export type { DiskFaultAction, FlipBitAction, RestoreDiskAction } from "../actions/diskActions.ts";
 export type {
   CutAction,
   DelayMessageAction,
@@ -121,14 +126,14 @@ export type {
   MessageAction,
   SetLinkAction,
   SetNetworkAction,
-} from "./actions/networkActions.ts";
+} from "../actions/networkActions.ts";
 export type {
   HoldStageAction,
   MoveWallClockAction,
   NodeAction,
   PowerAction,
   SkewClockAction,
-} from "./actions/nodeActions.ts";
+} from "../actions/nodeActions.ts";
 export type {
   ConsumeOperation,
   ConsumerSettings,
@@ -145,12 +150,12 @@ export type {
   StartProcessorAction,
   StartTransactionalProducerAction,
   TransactionAction,
-} from "./actions/transactionActions.ts";
+} from "../actions/transactionActions.ts";
 export type {
   DisconnectAction,
   InjectFaultAction,
   RemoveFaultAction,
-} from "./actions/requestFaultActions.ts";
+} from "../actions/requestFaultActions.ts";
 export { OWN_CLIENT_ID } from "../clients/requests/exchange.ts";
 export type { ClientConnection, Exchange, ExchangeOutcome } from "../clients/requests/exchange.ts";
 export { FAULT_APIS, FAULT_EFFECTS } from "../clients/requests/faultSpec.ts";
@@ -165,8 +170,8 @@ export { describeFault, describeHit } from "../clients/requests/faultText.ts";
 export { rejectionsOf } from "../clients/requests/rejections.ts";
 export type { Rejection } from "../clients/requests/rejections.ts";
 export type { Target } from "../clients/requests/targets.ts";
-export type { ExpireMemberAction, RebalanceAction } from "./actions/groupActions.ts";
-export type { RejectClientAction, StartTestAction } from "./actions/reportActions.ts";
-export type { AdvanceTimeAction, AgeSessionAction } from "./actions/timeActions.ts";
-export type { MemberAction } from "./actions/nodeActions.ts";
+export type { ExpireMemberAction, RebalanceAction } from "../actions/groupActions.ts";
+export type { RejectClientAction, StartTestAction } from "../actions/reportActions.ts";
+export type { AdvanceTimeAction, AgeSessionAction } from "../actions/timeActions.ts";
+export type { MemberAction } from "../actions/nodeActions.ts";
 export type { Rack } from "../base/racks.ts";

@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { scaled } from "../base/testScale.contract.ts";
-import { createWorld } from "../sim/world/world.ts";
+import { createWorld } from "../world/world.ts";
 import type { ActionBody, Run, World, WorldEvent } from "../sim/index.ts";
-import { threeBrokers } from "../sim/run/scenario.ts";
+import { threeBrokers } from "../run/scenario.ts";
 import type { AdminCommand } from "../wire/index.ts";
 import { clockSkewed, stageHeld } from "./testing/faultActions.contract.ts";
 import { Projector } from "./index.ts";

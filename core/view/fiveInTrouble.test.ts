@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createWorld } from "../sim/world/world.ts";
+import { createWorld } from "../world/world.ts";
 import { SCENARIOS } from "../scenario/scenarios.ts";
 import { plainText } from "./narration/richText.ts";
 import { projectedWorld } from "./testing/projectedWorld.contract.ts";

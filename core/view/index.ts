@@ -5,16 +5,16 @@
  */
 
 export type { Index, NodeId } from "../base/ids.ts";
-export { DISK_FAULTS, DISK_FAULT_TABLE } from "../sim/disk/diskFaults.ts";
-export type { DiskFault, DiskFaults } from "../sim/disk/diskFaults.ts";
+export { DISK_FAULTS, DISK_FAULT_TABLE } from "../machines/disk/diskFaults.ts";
+export type { DiskFault, DiskFaults } from "../machines/disk/diskFaults.ts";
 export { DEFAULT_TOPIC_CONFIG, TOPIC_OPTIONS } from "../metadata/topicOptions.ts";
 export type { OptionValue, TopicOption } from "../metadata/topicOptions.ts";
 export { READY_STAGES, READY_STAGE_TITLES } from "../broker/io.ts";
 export type { ReadyStage } from "../broker/io.ts";
-export { commandLabel, fieldError } from "../sim/actions/actions.ts";
-export type { CommandLabel } from "../sim/actions/action.ts";
-export type { ActionBody, ActionOf } from "../sim/actions/actions.ts";
-export type { RunOptions } from "../sim/options/runOptions.ts";
+export { commandLabel, fieldError } from "../actions/actions.ts";
+export type { CommandLabel } from "../actions/action.ts";
+export type { ActionBody, ActionOf } from "../actions/actions.ts";
+export type { RunOptions } from "../machines/options/runOptions.ts";
 export type {
   ReportClient,
   ReportGroup,

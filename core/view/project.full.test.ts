@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { NodeId } from "../base/ids.ts";
-import { threeBrokers } from "../sim/run/scenario.ts";
-import { createWorld } from "../sim/world/world.ts";
+import { threeBrokers } from "../run/scenario.ts";
+import { createWorld } from "../world/world.ts";
 import type { World } from "../sim/index.ts";
 import type { ActionBody, RunOptions } from "../sim/index.ts";
 import { Projector } from "./index.ts";

@@ -3,10 +3,10 @@ import type { NodeId } from "../base/ids.ts";
 import { metadataHash, originOf } from "../metadata/index.ts";
 import type { ClusterMetadata } from "../metadata/index.ts";
 import type { RaftStatus } from "../raft/index.ts";
-import type { Action } from "../sim/actions/actions.ts";
-import { ReadHistory } from "../sim/world/readHistory.ts";
+import type { Action } from "../actions/actions.ts";
+import { ReadHistory } from "../world/readHistory.ts";
 import type { CauseLog, DiskWrite, SteppedWorld, WorldEvent } from "../sim/index.ts";
-import { withRoleLoop } from "../sim/world/worldEvent.ts";
+import { withRoleLoop } from "../world/worldEvent.ts";
 import { newestMetadata, NO_METADATA } from "./cluster/appliedMetadata.ts";
 import type { AppliedMetadata } from "./cluster/appliedMetadata.ts";
 import { Commands } from "./cluster/commands.ts";
@@ -66,7 +66,7 @@ import type { LookedAt, WorldView } from "./model/world.ts";
 import { WriteLabels } from "./disk/writeLabels.ts";
 import { WritePaths } from "./disk/writePaths.ts";
 import type { SafetyView } from "./model/safety.ts";
-import type { Flight } from "../sim/network/network.ts";
+import type { Flight } from "../machines/network/network.ts";
 
 /**
  * Derives the view of one world, and must receive every event of that world from the start. A new world

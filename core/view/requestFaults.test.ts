@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createWorld } from "../sim/world/world.ts";
+import { createWorld } from "../world/world.ts";
 import { threeBrokers } from "../sim/index.ts";
 import type { ActionBody, FaultSpec } from "../sim/index.ts";
 import type { Inspected } from "./model/inspection.ts";

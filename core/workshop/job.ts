@@ -1,5 +1,5 @@
 import type { Counterexample, Search } from "../explore/search.ts";
-import type { Run } from "../sim/run/run.ts";
+import type { Run } from "../run/run.ts";
 import type { Comparison, FirstDifference } from "./comparison/comparison.ts";
 import type { Edit, Region } from "./task.ts";
 

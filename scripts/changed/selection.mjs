@@ -13,6 +13,10 @@ const specs = (names) => names.split(" ").map((name) => `e2e/${name}.spec.ts`);
 
 /** The slow tests of these folders run whole worlds. */
 const SIMULATOR = [
+  "core/machines",
+  "core/actions",
+  "core/run",
+  "core/world",
   "core/sim",
   "core/clients",
   "core/invariants",
@@ -26,8 +30,8 @@ const STORED_FORMATS = [
   "core/metadata",
   "core/broker/segments",
   "core/broker/storage",
-  "core/sim/options",
-  "core/sim/run",
+  "core/machines/options",
+  "core/run",
   "src/share",
 ];
 
@@ -49,8 +53,13 @@ export const FURTHER_TESTS = [
     ["core/scenario", "verify/conformance", "verify/library"],
   ],
   [
-    ["core/replicate"],
-    ["core/host/replicate", "verify/crashloop", "verify/mutants/member.slow.test.ts"],
+    ["core/replicate", "core/replicateCheck"],
+    [
+      "core/replicateCheck",
+      "core/host/replicate",
+      "verify/crashloop",
+      "verify/mutants/member.slow.test.ts",
+    ],
   ],
   [["core/metadata"], ["core/broker"]],
   [["core/courses", "core/starters", "core/host/raftCheck", "core/raftCheck"], ["verify/nodes"]],

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { INVARIANT_IDS } from "../../core/sim/options/invariantIds.ts";
+import { INVARIANT_IDS } from "../../core/machines/options/invariantIds.ts";
 import { root } from "../install.mjs";
 import { brokenLinks, exists, linksOf, replaceLinks } from "../markdownLinks.mjs";
 import { CONTENTS, PAGES } from "./pages.mjs";

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { threeBrokers } from "@chronik/core/sim";
 import type { Action, Run } from "@chronik/core/sim";
 import { formatRun } from "@chronik/core/sim/actions";
-import { BaseWorld } from "../../core/sim/world/baseWorld.ts";
+import { BaseWorld } from "../../core/world/baseWorld.ts";
 import { playDisabledReason } from "../../ui/controls/time/playButton.ts";
 import { openPage } from "../session/sessionPage.ts";
 import { formatLink } from "../share/link.ts";

@@ -8,7 +8,7 @@ import type {
   World,
   WorldEvent,
 } from "@chronik/core/sim";
-import { withSelector } from "@chronik/core/sim/network/messageSelector";
+import { withSelector } from "@chronik/core/machines/network/messageSelector";
 import { groupActivity, Projector } from "@chronik/core/view";
 import type {
   ExplainedRun,

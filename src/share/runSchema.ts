@@ -2,7 +2,7 @@ import { customField, recordError } from "@chronik/core/base";
 import type { FieldTable } from "@chronik/core/base";
 import { RUN_HEADER_FIELDS, runOptionsError, STORED_DEFAULTS } from "@chronik/core/sim/actions";
 import type { RunFacts, RunHeader } from "@chronik/core/sim/actions";
-import { upgradeHeader } from "@chronik/core/sim/run/upgradeOptions";
+import { upgradeHeader } from "@chronik/core/run/upgradeOptions";
 import type { Note } from "../../ui/screens/notes/notes.ts";
 
 /** A validated value, or an error that starts with the field's path and has no final period. */

@@ -10,7 +10,7 @@ import {
   PROGRESS_RULES,
   STEP_RULES,
 } from "../../core/invariants/rules.ts";
-import { mostUpToDateBroker } from "../../core/sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../core/machines/node/mostUpToDateBroker.ts";
 import { pick, splitChance, weighted } from "../../core/base/chance.ts";
 import type { Chance, Weights } from "../../core/base/chance.ts";
 import { acts } from "../../ui/controls/command/command.ts";

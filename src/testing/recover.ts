@@ -8,7 +8,7 @@ import { majorityOf } from "../../core/metadata/majority.ts";
 import type { RawNode } from "../../core/raft/index.ts";
 import { isLeader } from "../../core/explore/faults/actor.ts";
 import { remediesOf } from "../../core/explore/faults/remedies.ts";
-import { mostUpToDateBroker } from "../../core/sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../core/machines/node/mostUpToDateBroker.ts";
 import { isInternal } from "../../ui/controls/command/partitionCommands.ts";
 
 const PROBE = { kind: "produce", key: "k", value: "healed", acks: -1 } as const;

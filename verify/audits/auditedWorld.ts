@@ -1,10 +1,10 @@
 import type { Audit, Found } from "../../core/invariants/audit.ts";
 import type { BrokerRules } from "../../core/invariants/brokerRules.ts";
 import { RECOVERY_COMPLETE } from "../../core/invariants/rules.ts";
-import type { Run } from "../../core/sim/run/run.ts";
-import { BaseWorld } from "../../core/sim/world/baseWorld.ts";
-import { EXTENSIONS } from "../../core/sim/world/extensions.ts";
-import type { WorldHooks } from "../../core/sim/world/hooks.ts";
+import type { Run } from "../../core/run/run.ts";
+import { BaseWorld } from "../../core/world/baseWorld.ts";
+import { EXTENSIONS } from "../../core/world/extensions.ts";
+import type { WorldHooks } from "../../core/world/hooks.ts";
 import { ClassicGroups } from "./classicGroups/classicGroups.ts";
 import { ConsumerGroupRules } from "./consumerGroups/consumerGroupRules.ts";
 import { ControllerRules } from "./controller/controllerRules.ts";

@@ -14,7 +14,7 @@ import * as metadata from "../../core/metadata/index.ts";
 import { mayPropose, withMetadataVersion } from "../../core/metadata/metadataVersion.ts";
 import { longLog } from "../../core/metadata/testing/anyLog.ts";
 import { CLUSTER_VERSION } from "../../core/replicate/cluster.ts";
-import { RELEASE as NEW } from "../../core/sim/run/release.ts";
+import { RELEASE as NEW } from "../../core/run/release.ts";
 import { bundled } from "../../scripts/build/testBundle.ts";
 import { bundledRelease, importRelease, PREVIOUS_RELEASE as OLD } from "./releaseBuild.ts";
 import { FOUNDERS, UpgradeBrokers, WAIT } from "./upgradeBrokers.ts";

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { AnyField } from "../../core/base/field.ts";
 import { checkOptions } from "../../core/host/cluster/clusterOptions.ts";
 import { clusterForTest } from "../../core/host/testing/clusterForTest.ts";
-import { DEFAULT_RUN_OPTIONS, RUN_OPTIONS } from "../../core/sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS, RUN_OPTIONS } from "../../core/machines/options/runOptions.ts";
 import { scriptedRun } from "../../core/scenario/scriptedRun.ts";
 import { encodeBase64Url } from "../../src/share/base64Url.ts";
 import { openingOf } from "../../src/share/opening.ts";

@@ -1,8 +1,8 @@
 /** Finds, shrinks and stores the shortest run of each famous bug. */
-import { changedOptions } from "../../core/sim/run/runText.ts";
+import { changedOptions } from "../../core/run/runText.ts";
 import { isOfCluster } from "../../core/explore/search.ts";
 import type { Finding } from "../../core/explore/search.ts";
-import type { Run } from "../../core/sim/run/run.ts";
+import type { Run } from "../../core/run/run.ts";
 import { editOf, regionsOf } from "../../core/workshop/index.ts";
 import type { Counterexample, Edit, FamousBug } from "../../core/workshop/index.ts";
 import { loadEngine } from "../../scripts/build/workshop/loadEngine.ts";

@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { expect, test } from "vitest";
 import { scaled } from "../../core/base/testScale.contract.ts";
-import { runOptionsError } from "../../core/sim/run/runSchema.ts";
+import { runOptionsError } from "../../core/run/runSchema.ts";
 import { editOf, regionsOf } from "../../core/workshop/index.ts";
 import { comparisonSchema } from "../../src/workshop/sandbox/comparisonSchema.ts";
 import { findProfile, LONG_PROFILE_NAMES, PROFILE_NAMES } from "./profiles/profiles.ts";

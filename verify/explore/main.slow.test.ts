@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { judge } from "../../core/explore/index.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../core/sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../core/machines/options/runOptions.ts";
 import type { Job } from "./jobs/job.ts";
 import { soakPlan } from "./jobs/plans.ts";
 import { bundleWorker, Thread } from "./jobs/thread.ts";

@@ -9,7 +9,7 @@ import { Progress } from "../../core/raft/progress.ts";
 import { Raft } from "../../core/raft/raft.ts";
 import { judge, shrink } from "../../core/explore/index.ts";
 import type { Finding } from "../../core/explore/index.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../core/sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../core/machines/options/runOptions.ts";
 import { explorerOf } from "../explore/profiles/profiles.ts";
 import type { Method } from "./calls.ts";
 import { BARE_NODES, LibraryWorld } from "./libraryWorld.ts";

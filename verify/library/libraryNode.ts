@@ -8,7 +8,7 @@ import type { ConfState, Message, ProgressStatus } from "../../core/raft/index.t
 import { isConfChange } from "../../core/raft/message.ts";
 import { Disk } from "../../core/raft/testing/disk.ts";
 import { STAGES } from "../../core/raft/testing/host.ts";
-import type { ActionBody } from "../../core/sim/actions/actions.ts";
+import type { ActionBody } from "../../core/actions/actions.ts";
 import { splitChance } from "../../core/base/chance.ts";
 import type { Chance } from "../../core/base/chance.ts";
 import { SyncedGroup } from "../../core/invariants/protocol/syncedLog.ts";

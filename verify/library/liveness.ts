@@ -2,7 +2,7 @@ import { formatSeconds, nodeName } from "../../core/base/format.ts";
 import type { NodeId } from "../../core/base/ids.ts";
 import { isEqual } from "../../core/base/isEqual.ts";
 import { maxElectionTicksOf } from "../../core/raft/config.ts";
-import type { ActionBody } from "../../core/sim/actions/actions.ts";
+import type { ActionBody } from "../../core/actions/actions.ts";
 import type { Rule } from "../../core/invariants/checker.ts";
 import { isMember, isVoter } from "../../core/invariants/duties/raftHost.ts";
 import { isQuorum } from "../../core/invariants/raft/quorum.ts";

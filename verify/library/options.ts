@@ -1,6 +1,6 @@
 import type { NodeId } from "../../core/base/ids.ts";
 import type { Draft, RaftConfig } from "../../core/raft/index.ts";
-import type { RunOptions } from "../../core/sim/options/runOptions.ts";
+import type { RunOptions } from "../../core/machines/options/runOptions.ts";
 
 type NodeOptions = Omit<RaftConfig, "id" | "storage" | "applied" | "random" | "trace">;
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { INVARIANT_IDS } from "../../core/sim/options/invariantIds.ts";
+import { INVARIANT_IDS } from "../../core/machines/options/invariantIds.ts";
 import { COORDINATORS_MATCH_LOGS } from "../../core/invariants/rules.ts";
 import { editOf } from "../../core/workshop/index.ts";
 import type { Hunk, ProfileName } from "../../core/workshop/index.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { IS_FULL_SCALE } from "../../core/base/testScale.contract.ts";
-import { RELEASE } from "../../core/sim/run/release.ts";
+import { RELEASE } from "../../core/run/release.ts";
 import { buildOnce } from "../../scripts/build/buildOnce.mjs";
 import { root } from "../../scripts/install.mjs";
 import { cloneCheckout, UserFolder } from "./userFolder.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { RELEASE } from "../../core/sim/run/release.ts";
+import { RELEASE } from "../../core/run/release.ts";
 import { root } from "../../scripts/install.mjs";
 
 interface Manifest {

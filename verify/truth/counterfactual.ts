@@ -1,8 +1,8 @@
 /** Checks the cause that an answer names for a wait, by replaying the run without it. */
 import { plainText, say } from "../../core/base/richText.ts";
-import { actionDescription } from "../../core/sim/actions/actions.ts";
+import { actionDescription } from "../../core/actions/actions.ts";
 import type { Action, WorldEvent } from "../../core/sim/index.ts";
-import { World } from "../../core/sim/world/world.ts";
+import { World } from "../../core/world/world.ts";
 import type { Explanation } from "../../core/view/index.ts";
 import type { EventOf } from "./ground.ts";
 

@@ -6,7 +6,7 @@ import { remediesOf } from "../../core/explore/faults/remedies.ts";
 import type { PartitionMetadata } from "../../core/metadata/index.ts";
 import { World } from "../../core/sim/index.ts";
 import type { Run } from "../../core/sim/index.ts";
-import { mostUpToDateBroker } from "../../core/sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../core/machines/node/mostUpToDateBroker.ts";
 import { Outages } from "../../core/view/cluster/outages.ts";
 import type { PeriodView, RejectionReason } from "../../core/view/index.ts";
 import { decodeResponse, encodeRequest, ErrorCode } from "../../core/wire/index.ts";

@@ -6,7 +6,7 @@ import type { Action, Flight, Run, WorldEvent } from "../../core/sim/index.ts";
 import { byHand, emptyLogs } from "../../core/scenario/paperScripts.ts";
 import { scriptedRun } from "../../core/scenario/scriptedRun.ts";
 import { splitChance } from "../../core/base/chance.ts";
-import { withRoleLoop } from "../../core/sim/world/worldEvent.ts";
+import { withRoleLoop } from "../../core/world/worldEvent.ts";
 import type { EventView, Explanation, WorldView } from "../../core/view/index.ts";
 import { buttonsOf, randomRun } from "../../core/view/why/randomRuns.contract.ts";
 import type { Lesson } from "../../src/lessons/lesson.ts";

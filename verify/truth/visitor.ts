@@ -1,13 +1,13 @@
-import type { ActionBody } from "../../core/sim/actions/actions.ts";
+import type { ActionBody } from "../../core/actions/actions.ts";
 import { Actor, isLeader } from "../../core/explore/faults/actor.ts";
 import type { MessageActionKind } from "../../core/explore/faults/actor.ts";
-import type { Flight } from "../../core/sim/network/network.ts";
-import type { Process } from "../../core/sim/node/process.ts";
-import type { Run } from "../../core/sim/run/run.ts";
-import { threeBrokers } from "../../core/sim/run/scenario.ts";
+import type { Flight } from "../../core/machines/network/network.ts";
+import type { Process } from "../../core/machines/node/process.ts";
+import type { Run } from "../../core/run/run.ts";
+import { threeBrokers } from "../../core/run/scenario.ts";
 import { splitChance } from "../../core/base/chance.ts";
-import { World } from "../../core/sim/world/world.ts";
-import type { WorldHooks } from "../../core/sim/world/world.ts";
+import { World } from "../../core/world/world.ts";
+import type { WorldHooks } from "../../core/world/world.ts";
 import { injectNodeFaults } from "../explore/profiles/long/crashes.ts";
 
 /** Makes the explorer's moves outside a search, for a test that watches the world itself. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { scriptedRun } from "../../scenario/scriptedRun.ts";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 
 test("a broker stops if the fsync of its arrival times fails", () => {
   const { run, endsAtUs } = scriptedRun(`

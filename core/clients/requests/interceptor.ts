@@ -1,8 +1,8 @@
 import { EMPTY_METADATA } from "../../metadata/clusterMetadata.ts";
 import { apiName, apiNameOfKey, decodeRequest, ErrorCode } from "../../wire/index.ts";
 import type { ClientResponse } from "../../wire/index.ts";
-import type { ClientPayload } from "../../sim/network/network.ts";
-import type { Process } from "../../sim/node/process.ts";
+import type { ClientPayload } from "../../machines/network/network.ts";
+import type { Process } from "../../machines/node/process.ts";
 import { UNKNOWN_API } from "./exchange.ts";
 import type { ClientConnection, Exchange, ExchangeOutcome } from "./exchange.ts";
 import type { Hit, RequestFaults } from "./requestFaults.ts";

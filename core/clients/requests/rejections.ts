@@ -2,7 +2,7 @@ import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../broker/replicas/interna
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import { CoordinatorType, decodeRequest, ErrorCode, errorName } from "../../wire/index.ts";
 import type { ErrorCodeName } from "../../wire/index.ts";
-import type { RunOptions } from "../../sim/options/runOptions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
 import { UNKNOWN_API } from "./exchange.ts";
 import type { Exchange } from "./exchange.ts";
 import { clientText } from "./faultText.ts";

@@ -10,10 +10,10 @@ import {
   peekCorrelationId,
 } from "../../wire/index.ts";
 import type { ClientRequest } from "../../wire/index.ts";
-import { FAULT_ERRORS } from "../../sim/actions/requestFaultActions.ts";
+import { FAULT_ERRORS } from "../../actions/requestFaultActions.ts";
 import { splitChance } from "../../base/chance.ts";
 import { checkHistory, logsOf } from "../../invariants/historyCheck.ts";
-import { createWorld, replay } from "../../sim/world/world.ts";
+import { createWorld, replay } from "../../world/world.ts";
 import {
   describeFault,
   describeHit,
@@ -22,8 +22,8 @@ import {
   rejectionsOf,
 } from "../../sim/index.ts";
 import type { ActionBody, Exchange, FaultSpec, Run, World } from "../../sim/index.ts";
-import { mostUpToDateBroker } from "../../sim/node/mostUpToDateBroker.ts";
-import { threeBrokers } from "../../sim/run/scenario.ts";
+import { mostUpToDateBroker } from "../../machines/node/mostUpToDateBroker.ts";
+import { threeBrokers } from "../../run/scenario.ts";
 
 const SECOND_US = 1_000_000;
 const METADATA = { api: "metadata", topics: [], allowAutoTopicCreation: false } as const;

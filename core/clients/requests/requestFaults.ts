@@ -1,9 +1,9 @@
 import type { NodeId } from "../../base/ids.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { ClientRequest } from "../../wire/index.ts";
-import { hasResponse } from "../../sim/network/network.ts";
-import type { NetworkFaults } from "../../sim/network/networkFaults.ts";
-import type { Process } from "../../sim/node/process.ts";
+import { hasResponse } from "../../machines/network/network.ts";
+import type { NetworkFaults } from "../../machines/network/networkFaults.ts";
+import type { Process } from "../../machines/node/process.ts";
 import type { Exchange } from "./exchange.ts";
 import { failTargets } from "./failure.ts";
 import type { Failure } from "./failure.ts";

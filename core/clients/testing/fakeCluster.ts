@@ -10,7 +10,7 @@ import type {
 } from "../../wire/index.ts";
 import type { Unanswered } from "../history.ts";
 import { HistoryLog } from "../historyLog.ts";
-import type { ClientFrame, ClientPayload } from "../../sim/network/network.ts";
+import type { ClientFrame, ClientPayload } from "../../machines/network/network.ts";
 import type { ClientHost } from "../clientSide.ts";
 
 /** A request that the client has sent, to which the test may respond. */

@@ -1,5 +1,5 @@
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
-import type { RunOptions } from "../../sim/options/runOptions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
 import type { ClientHost, ProcessorSettings, Program } from "../clientSide.ts";
 import type { ConsumerProbe } from "../clientProbe.ts";
 import { Consumer } from "../consumer.ts";

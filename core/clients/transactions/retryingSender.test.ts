@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { ActionBody } from "../../sim/actions/actions.ts";
-import { createWorld } from "../../sim/world/world.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
+import type { ActionBody } from "../../actions/actions.ts";
+import { createWorld } from "../../world/world.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
 
 test("a producer leaves a coordinator that is cut off while it ends the previous transaction", () => {
   const world = createWorld({ seed: 1, options: DEFAULT_RUN_OPTIONS, actions: [] });

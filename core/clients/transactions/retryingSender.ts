@@ -1,7 +1,7 @@
 import type { NodeId } from "../../base/ids.ts";
 import { CoordinatorType, ErrorCode, isRetriable } from "../../wire/index.ts";
 import type { ClientRequest, ClientResponse, ProduceRequest } from "../../wire/index.ts";
-import type { RunOptions } from "../../sim/options/runOptions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
 import type { ClientHost } from "../clientSide.ts";
 import type { RequestFacts, TransactionApi } from "../history.ts";
 import { isInvalidMetadata, MetadataCache } from "../metadataCache.ts";

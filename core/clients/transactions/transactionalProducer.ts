@@ -5,7 +5,7 @@ import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { encodeRecordBatch, ErrorCode } from "../../wire/index.ts";
 import type { ClientResponse } from "../../wire/index.ts";
-import type { RunOptions } from "../../sim/options/runOptions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
 import type { ClientHost, Program, TransactionalSettings, TransactionStep } from "../clientSide.ts";
 import type { ProducerProbe } from "../clientProbe.ts";
 import type { AcknowledgedRecord, CommittedOffset, TransactionRecord } from "../history.ts";

@@ -2,12 +2,12 @@ import { encodeBase64 } from "../../base/base64.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { encodeRequest } from "../../wire/index.ts";
 import type { ClientRequest } from "../../wire/index.ts";
-import type { ActionBody } from "../../sim/actions/actions.ts";
+import type { ActionBody } from "../../actions/actions.ts";
 import { pick } from "../../base/chance.ts";
 import type { Chance } from "../../base/chance.ts";
-import type { Flight } from "../../sim/network/network.ts";
-import type { Process } from "../../sim/node/process.ts";
-import type { World } from "../../sim/world/world.ts";
+import type { Flight } from "../../machines/network/network.ts";
+import type { Process } from "../../machines/node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { NodeOf, SimWorld } from "./simWorld.ts";
 
 /** Takes the actions of one request or fault, at the given node if it needs one. */

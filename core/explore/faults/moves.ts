@@ -1,12 +1,12 @@
 /** The faults and requests from which the explorer's profiles choose. */
 import { READY_STAGES } from "../../broker/io.ts";
 import { LENGTH_AT } from "../../wal/recordFormat.ts";
-import type { DiskFault, DiskFile } from "../../sim/disk/diskFaults.ts";
-import { isWal, recordsOf } from "../../sim/disk/walFiles.ts";
-import { isHeld } from "../../sim/network/messageSelector.ts";
-import { HEALTHY_LINK } from "../../sim/network/linkFaults.ts";
-import type { LinkChange } from "../../sim/network/linkFaults.ts";
-import type { Flight } from "../../sim/network/network.ts";
+import type { DiskFault, DiskFile } from "../../machines/disk/diskFaults.ts";
+import { isWal, recordsOf } from "../../machines/disk/walFiles.ts";
+import { isHeld } from "../../machines/network/messageSelector.ts";
+import { HEALTHY_LINK } from "../../machines/network/linkFaults.ts";
+import type { LinkChange } from "../../machines/network/linkFaults.ts";
+import type { Flight } from "../../machines/network/network.ts";
 import type { Actor, AnyMove, MessageActionKind, Move } from "./actor.ts";
 import type { SimNode, SimWorld } from "./simWorld.ts";
 

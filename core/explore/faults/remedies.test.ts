@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { ActionBody } from "../../sim/actions/actions.ts";
-import { replay } from "../../sim/world/world.ts";
-import { HEALTHY_LINK } from "../../sim/network/linkFaults.ts";
-import { threeBrokers } from "../../sim/run/scenario.ts";
+import type { ActionBody } from "../../actions/actions.ts";
+import { replay } from "../../world/world.ts";
+import { HEALTHY_LINK } from "../../machines/network/linkFaults.ts";
+import { threeBrokers } from "../../run/scenario.ts";
 import { remediesOf } from "./remedies.ts";
 
 test("every fault has a remedy that the world accepts, and that ends it", () => {

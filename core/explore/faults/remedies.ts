@@ -1,10 +1,10 @@
 import type { NodeId } from "../../base/ids.ts";
-import type { ActionBody } from "../../sim/actions/actions.ts";
-import { DISK_FAULTS } from "../../sim/disk/diskFaults.ts";
-import { isHeld } from "../../sim/network/messageSelector.ts";
-import { HEALTHY_LINK } from "../../sim/network/linkFaults.ts";
-import type { Process } from "../../sim/node/process.ts";
-import type { World } from "../../sim/world/world.ts";
+import type { ActionBody } from "../../actions/actions.ts";
+import { DISK_FAULTS } from "../../machines/disk/diskFaults.ts";
+import { isHeld } from "../../machines/network/messageSelector.ts";
+import { HEALTHY_LINK } from "../../machines/network/linkFaults.ts";
+import type { Process } from "../../machines/node/process.ts";
+import type { World } from "../../world/world.ts";
 
 /** An action that ends one fault. */
 export interface Remedy<Action extends ActionBody = ActionBody> {

@@ -1,10 +1,10 @@
 /** The view of a world that the explorer and its moves share, whatever kind of node runs in it. */
 import type { NodeId } from "../../base/ids.ts";
-import type { Action, ActionBody } from "../../sim/actions/actions.ts";
+import type { Action, ActionBody } from "../../actions/actions.ts";
 import type { Rule, Violation } from "../../invariants/checker.ts";
-import type { Flight } from "../../sim/network/network.ts";
-import type { ActionResult, Run } from "../../sim/run/run.ts";
-import type { RunOptions } from "../../sim/options/runOptions.ts";
+import type { Flight } from "../../machines/network/network.ts";
+import type { ActionResult, Run } from "../../run/run.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
 
 export interface SimNode {
   readonly node: NodeId;

@@ -2,10 +2,10 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../broker/replicas/internalTopic.ts";
 import { partitionKey } from "../../metadata/index.ts";
 import type { PartitionKey } from "../../metadata/index.ts";
-import { isHeld, messageType } from "../../sim/network/messageSelector.ts";
-import type { Flight } from "../../sim/network/network.ts";
-import type { Process } from "../../sim/node/process.ts";
-import type { World } from "../../sim/world/world.ts";
+import { isHeld, messageType } from "../../machines/network/messageSelector.ts";
+import type { Flight } from "../../machines/network/network.ts";
+import type { Process } from "../../machines/node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import type { Patience } from "../step.ts";
 import { KAFKA_CONFIGS, nodeCounts } from "./options.ts";

@@ -1,8 +1,8 @@
 import { weighted } from "../../base/chance.ts";
-import { SECTOR_BYTES } from "../../sim/disk/diskFiles.ts";
+import { SECTOR_BYTES } from "../../machines/disk/diskFiles.ts";
 import { add, createTopic, diskFault, isolate, plain, reboot, rebootAll } from "../faults/moves.ts";
-import type { Process } from "../../sim/node/process.ts";
-import type { World } from "../../sim/world/world.ts";
+import type { Process } from "../../machines/node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Profile } from "../director.ts";
 import {
   absenceRound,

@@ -1,6 +1,6 @@
 /** The requests that fill a disk, and the rounds that crash a node while it writes. */
 import { createTopic, diskFault, flipBit, isolate, plain, reboot } from "../faults/moves.ts";
-import type { Process } from "../../sim/node/process.ts";
+import type { Process } from "../../machines/node/process.ts";
 import type { Director, Move } from "../director.ts";
 import { anyPartitionLeader, produceFor, shrinkIsr, TOPIC } from "./partitionMoves.ts";
 

@@ -1,9 +1,9 @@
 import { weighted } from "../../base/chance.ts";
 import { isLeader } from "../faults/actor.ts";
 import { createTopic, diskFault } from "../faults/moves.ts";
-import type { Process } from "../../sim/node/process.ts";
+import type { Process } from "../../machines/node/process.ts";
 import type { Director, Move } from "../director.ts";
-import { isHeld } from "../../sim/network/messageSelector.ts";
+import { isHeld } from "../../machines/network/messageSelector.ts";
 
 /** One term of the metadata group: who stands, who is left out, how far the leader gets, and how it ends. */
 export function electionRound(director: Director): void {

@@ -1,6 +1,6 @@
 import { NO_NODE } from "../../base/ids.ts";
 import type { ReplicaLog } from "../../broker/replicas/replicaLog.ts";
-import { electionUs } from "../../sim/options/runOptions.ts";
+import { electionUs } from "../../machines/options/runOptions.ts";
 import { weighted } from "../../base/chance.ts";
 import { isLeader } from "../faults/actor.ts";
 import {
@@ -13,9 +13,9 @@ import {
   reboot,
   rebootAll,
 } from "../faults/moves.ts";
-import { HEALTHY_LINK } from "../../sim/network/linkFaults.ts";
-import type { Process } from "../../sim/node/process.ts";
-import type { World } from "../../sim/world/world.ts";
+import { HEALTHY_LINK } from "../../machines/network/linkFaults.ts";
+import type { Process } from "../../machines/node/process.ts";
+import type { World } from "../../world/world.ts";
 import { linger } from "../director.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { IDLE_TIMEOUTS } from "../strategies.ts";

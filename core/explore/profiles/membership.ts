@@ -1,6 +1,6 @@
 import type { RawNode } from "../../raft/index.ts";
 import { add, createTopic, disturb, plain } from "../faults/moves.ts";
-import type { Process } from "../../sim/node/process.ts";
+import type { Process } from "../../machines/node/process.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionRound } from "./electionRound.ts";
 import { CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts } from "./options.ts";

@@ -11,7 +11,7 @@ import {
   reboot,
   rebootAll,
 } from "../faults/moves.ts";
-import type { World } from "../../sim/world/world.ts";
+import type { World } from "../../world/world.ts";
 import { linger } from "../director.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionRound, transfer } from "./electionRound.ts";

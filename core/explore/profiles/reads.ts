@@ -1,7 +1,7 @@
 import type { MetadataRead, ReadMode } from "../../broker/consensus/metadataRead.ts";
 import { isolate, plain } from "../faults/moves.ts";
-import type { Process } from "../../sim/node/process.ts";
-import type { World } from "../../sim/world/world.ts";
+import type { Process } from "../../machines/node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionRound, startTransfer } from "./electionRound.ts";
 import { CONFIGS, MESSAGE_SIZES, nodeCounts } from "./options.ts";

@@ -1,10 +1,10 @@
 import { nodeId } from "../../base/ids.ts";
 import type { Snapshot } from "../../raft/index.ts";
 import { createTopic, diskFault, isolate, plain, reboot } from "../faults/moves.ts";
-import { isHeld, messageType } from "../../sim/network/messageSelector.ts";
-import type { Flight } from "../../sim/network/network.ts";
-import type { Process } from "../../sim/node/process.ts";
-import type { World } from "../../sim/world/world.ts";
+import { isHeld, messageType } from "../../machines/network/messageSelector.ts";
+import type { Flight } from "../../machines/network/network.ts";
+import type { Process } from "../../machines/node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionRound } from "./electionRound.ts";
 import { CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts } from "./options.ts";

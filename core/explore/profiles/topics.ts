@@ -3,7 +3,7 @@ import type { ReplicaLog } from "../../broker/replicas/replicaLog.ts";
 import { weighted } from "../../base/chance.ts";
 import { isLeader } from "../faults/actor.ts";
 import { diskFault, isolate, plain, reboot } from "../faults/moves.ts";
-import type { World } from "../../sim/world/world.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { endFaults, ISR, REPLICATION_OPTIONS, starve } from "./isr.ts";
 import {

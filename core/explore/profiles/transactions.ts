@@ -6,9 +6,9 @@ import { weighted } from "../../base/chance.ts";
 import type { Weights } from "../../base/chance.ts";
 import { TRANSACTION_PROTOCOL } from "../../invariants/rules.ts";
 import { diskFault, isolate, plain, reboot, rebootAll } from "../faults/moves.ts";
-import type { Flight } from "../../sim/network/network.ts";
-import type { Process } from "../../sim/node/process.ts";
-import type { World } from "../../sim/world/world.ts";
+import type { Flight } from "../../machines/network/network.ts";
+import type { Process } from "../../machines/node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import {
   anyTransactionSettings,

@@ -1,15 +1,15 @@
 import { boolean, custom, integer } from "../../base/field.ts";
 import type { AnyField, FieldTable } from "../../base/field.ts";
 import { OFFSETS_TOPIC } from "../../broker/replicas/internalTopic.ts";
-import type { ActionOf } from "../../sim/actions/actions.ts";
+import type { ActionOf } from "../../actions/actions.ts";
 import {
   completeRunOptions,
   DEFAULT_RUN_OPTIONS,
   NODES_MAX,
   RUN_OPTIONS,
-} from "../../sim/options/runOptions.ts";
-import type { RunOptions } from "../../sim/options/runOptions.ts";
-import { runOptionsError } from "../../sim/run/runSchema.ts";
+} from "../../machines/options/runOptions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
+import { runOptionsError } from "../../run/runSchema.ts";
 import {
   ANY,
   checkFields,
@@ -28,7 +28,7 @@ import { checkSecurityOptions } from "./security/options.ts";
 import type { SecurityOptions } from "./security/options.ts";
 import { groupRunOptions } from "./time/options.ts";
 import type { TimeOptions } from "./time/options.ts";
-import { FAST_TEST_OPTIONS, TEST_OPTIONS } from "../../sim/options/presets.ts";
+import { FAST_TEST_OPTIONS, TEST_OPTIONS } from "../../machines/options/presets.ts";
 
 /** The options of `startCluster`, all of which are optional. An unknown or invalid option is an error. */
 export interface ClusterOptions extends SecurityOptions, TimeOptions {

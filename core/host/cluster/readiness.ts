@@ -1,5 +1,5 @@
 import { NO_NODE } from "../../base/ids.ts";
-import type { ActionOf } from "../../sim/actions/actions.ts";
+import type { ActionOf } from "../../actions/actions.ts";
 import type { World } from "../../sim/index.ts";
 
 /** The startup timeout, in simulated time. */

@@ -1,5 +1,5 @@
 import { formatReport, reportOf } from "../../sim/report.ts";
-import { readTrustedRun } from "../../sim/run/readRun.ts";
+import { readTrustedRun } from "../../run/readRun.ts";
 import { readTextFile, RUN_BYTES_MAX } from "../terminal/readWholeFile.ts";
 
 /**

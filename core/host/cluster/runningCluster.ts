@@ -1,4 +1,4 @@
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import type { ActionBody, ActionResult, World } from "../../sim/index.ts";
 import { NOT_BUILT, pageFolder } from "../packageFiles.ts";
 import { LivePage } from "../web/livePage.ts";
@@ -14,7 +14,7 @@ import { Pacer } from "./pacer.ts";
 import { createFirstTopics, runUntilReady } from "./readiness.ts";
 import { realTimeMs } from "./realTimers.ts";
 import { CompressedRecording } from "./recording.ts";
-import { withSelector } from "../../sim/network/messageSelector.ts";
+import { withSelector } from "../../machines/network/messageSelector.ts";
 
 /** Larger than the lag or lead that the pacer allows, so that an idle cluster records no corrections. */
 const DRIFT_MAX_MS = 100;

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import { threeBrokers } from "../../sim/index.ts";
 import { FILE_ACTIONS_MAX, FILE_BYTES_MAX } from "../../base/runFileLimits.ts";
 import { saveRun } from "./saveRun.ts";

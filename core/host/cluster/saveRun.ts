@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { oversizedRunMessage } from "../../base/runFileLimits.ts";
 import type { ActionBody, Run, World } from "../../sim/index.ts";
-import { formatRun } from "../../sim/run/runText.ts";
+import { formatRun } from "../../run/runText.ts";
 import { checkFields, STRING } from "../arguments.ts";
 
 /** Identifies the state that `save` wrote, so that a replay can be compared with it. */

@@ -2,7 +2,7 @@ import { integer } from "../../base/field.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { World } from "../../sim/index.ts";
-import { mostUpToDateBroker } from "../../sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../machines/node/mostUpToDateBroker.ts";
 import { actionMethods } from "./actions/methods.ts";
 import type { ActionMethods } from "./actions/types.ts";
 import { checkFields, checkValue, STRING, TIMEOUT_MS } from "../arguments.ts";

@@ -1,5 +1,5 @@
 import type { NodeRun } from "../../raftCheck/nodeRun.ts";
-import type { RunOptions } from "../../sim/options/runOptions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
 import type { Launch } from "./processTree.ts";
 import type { Audience } from "./report.ts";
 

@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import type { ActionBody, World } from "../../sim/index.ts";
 import { threeBrokers } from "../../sim/index.ts";
 import { LivePage } from "./livePage.ts";

@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { json as readJson } from "node:stream/consumers";
-import { actionError } from "../../sim/actions/actions.ts";
+import { actionError } from "../../actions/actions.ts";
 import type { Action, ActionBody, Run } from "../../sim/index.ts";
-import { formatRun } from "../../sim/run/runText.ts";
+import { formatRun } from "../../run/runText.ts";
 import { PageServer, sendError } from "./pageServer.ts";
 
 /** A page that falls further behind than this is disconnected and must reattach. */

@@ -2,7 +2,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join, parse } from "node:path";
 import { formatCount } from "../../base/format.ts";
-import { formatRun } from "../../sim/run/runText.ts";
+import { formatRun } from "../../run/runText.ts";
 import { EXERCISES } from "../../workshop/index.ts";
 import type { Counterexample, Exercise } from "../../workshop/index.ts";
 import { readCount } from "../terminal/command.ts";

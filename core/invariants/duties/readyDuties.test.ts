@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { ReadyLoop } from "../../broker/consensus/readyLoop.ts";
-import { threeBrokers } from "../../sim/run/scenario.ts";
-import { World } from "../../sim/world/world.ts";
+import { threeBrokers } from "../../run/scenario.ts";
+import { World } from "../../world/world.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 

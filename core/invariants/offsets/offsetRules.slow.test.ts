@@ -6,9 +6,9 @@ import { OffsetStore } from "../../broker/groups/offsetStore.ts";
 import { Shard } from "../../broker/groups/shard.ts";
 import { decodeResponse, encodeRequest, ErrorCode } from "../../wire/index.ts";
 import type { ClientRequest } from "../../wire/index.ts";
-import type { ActionBody } from "../../sim/actions/actions.ts";
+import type { ActionBody } from "../../actions/actions.ts";
 import { NetworkClient } from "../../clients/networkClient.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
 import { AuditedWorld } from "../../../verify/audits/auditedWorld.ts";
 import { COORDINATORS_MATCH_LOGS, OFFSETS_KEPT } from "../rules.ts";
 

@@ -6,7 +6,7 @@ import { partitionKey, withTopicNames } from "../../metadata/clusterMetadata.ts"
 import type { ClusterMetadata, PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type { ClientRequest, ClientResponse, RequestOf, ResponseOf } from "../../wire/index.ts";
-import { CLIENTS_MAX } from "../../sim/options/runOptions.ts";
+import { CLIENTS_MAX } from "../../machines/options/runOptions.ts";
 import type { BrokerProbe } from "../brokerProbe.ts";
 import type { Breach, Evidence } from "../checker.ts";
 import { positionIn } from "../partition/committedBatches.ts";

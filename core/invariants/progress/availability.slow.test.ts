@@ -8,12 +8,12 @@ import { LedPartition } from "../../broker/replicas/ledPartition.ts";
 import type { ReplicationMode } from "../../metadata/topicOptions.ts";
 import { RawNode } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import type { ActionBody } from "../../sim/actions/actions.ts";
-import type { Disk } from "../../sim/disk/disk.ts";
+import type { ActionBody } from "../../actions/actions.ts";
+import type { Disk } from "../../machines/disk/disk.ts";
 import { FAST_IO } from "../../explore/profiles/options.ts";
-import { HEALTHY_LINK } from "../../sim/network/linkFaults.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
-import { World } from "../../sim/world/world.ts";
+import { HEALTHY_LINK } from "../../machines/network/linkFaults.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
+import { World } from "../../world/world.ts";
 
 const PARTITION = { topic: "orders", partition: 0 } as const;
 const PRODUCE = {

@@ -1,8 +1,8 @@
 import { formatSeconds, nodeName } from "../../base/format.ts";
 import type { Broker } from "../../broker/index.ts";
 import { fetchTimeoutUs } from "../../broker/timeouts.ts";
-import type { ActionWorld } from "../../sim/actions/action.ts";
-import type { Action } from "../../sim/actions/actions.ts";
+import type { ActionWorld } from "../../actions/action.ts";
+import type { Action } from "../../actions/actions.ts";
 import type { History, RequestRecord } from "../../clients/history.ts";
 import type { Breach } from "../checker.ts";
 import { isQuorum } from "../raft/quorum.ts";

@@ -2,7 +2,7 @@ import type { NodeId } from "../../base/ids.ts";
 import { hasCheckQuorum } from "../../broker/config.ts";
 import type { Broker, BrokerConfig } from "../../broker/index.ts";
 import { fetchTimeoutUs } from "../../broker/timeouts.ts";
-import type { ActionWorld } from "../../sim/actions/action.ts";
+import type { ActionWorld } from "../../actions/action.ts";
 import { isQuorum } from "../raft/quorum.ts";
 import { isObserver } from "../../metadata/majority.ts";
 

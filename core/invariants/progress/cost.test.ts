@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { PartitionGroup } from "../../broker/multiraft/partitionGroup.ts";
-import type { Action } from "../../sim/actions/actions.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
-import { World } from "../../sim/world/world.ts";
+import type { Action } from "../../actions/actions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
+import { World } from "../../world/world.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 

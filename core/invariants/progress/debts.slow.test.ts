@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { PRODUCTION_LIMITS } from "../../broker/productionConfig.ts";
 import { AuditedWorld } from "../../../verify/audits/auditedWorld.ts";
 import { nodeId } from "../../base/ids.ts";
-import type { Action } from "../../sim/actions/actions.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
+import type { Action } from "../../actions/actions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
 import { scriptedRun } from "../../scenario/scriptedRun.ts";
-import { replay } from "../../sim/world/world.ts";
+import { replay } from "../../world/world.ts";
 
 test("a slow broker's metadata snapshot may wait for those of its partitions", () => {
   const options = {

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { nodeId } from "../../base/ids.ts";
 import type { Broker } from "../../broker/index.ts";
-import type { Action, ActionBody } from "../../sim/actions/actions.ts";
-import { replay, World } from "../../sim/world/world.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
+import type { Action, ActionBody } from "../../actions/actions.ts";
+import { replay, World } from "../../world/world.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
 
 test("a slow broker that fills several WAL segments with one Ready has not stalled", () => {
   // A slow fsync takes a second, and the deadline without the segments is 24 s.

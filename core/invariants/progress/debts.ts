@@ -15,7 +15,7 @@ import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts
 import { hasQuorum } from "../../metadata/majority.ts";
 import type { RawNode } from "../../raft/index.ts";
 import { describeConfState } from "../../raft/describe.ts";
-import type { ActionWorld } from "../../sim/actions/action.ts";
+import type { ActionWorld } from "../../actions/action.ts";
 import type { Breach, ViolationSite } from "../checker.ts";
 import { isQuorum } from "../raft/quorum.ts";
 import type { Core } from "./core.ts";

@@ -2,7 +2,7 @@ import { utf8Encode } from "../../base/utf8.ts";
 import { wallClockMs } from "../../broker/clock.ts";
 import type { Broker } from "../../broker/index.ts";
 import { isInternalTopic } from "../../metadata/index.ts";
-import type { ActionWorld } from "../../sim/actions/action.ts";
+import type { ActionWorld } from "../../actions/action.ts";
 import type { SentRecord } from "../../clients/history.ts";
 
 /** More than the headers of a batch, its only record and any compression format. */

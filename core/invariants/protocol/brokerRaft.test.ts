@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { nodeId } from "../../base/ids.ts";
-import type { Action } from "../../sim/actions/actions.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
-import { replay } from "../../sim/world/world.ts";
+import type { Action } from "../../actions/actions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
+import { replay } from "../../world/world.ts";
 
 test("a leader with fewer replicas than min.insync.replicas may install a metadata snapshot", () => {
   const options = { ...DEFAULT_RUN_OPTIONS, snapshotTrailingEntries: 0 };

@@ -4,7 +4,7 @@ import { EMPTY_METADATA } from "../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
 import type { RawNode } from "../../raft/index.ts";
 import type { ProduceResponse } from "../../wire/index.ts";
-import type { NodeProcess } from "../../sim/node/process.ts";
+import type { NodeProcess } from "../../machines/node/process.ts";
 import type { Report, Rule } from "../checker.ts";
 import { COMMIT_QUORUM, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
 import type { Touched } from "../touchedPartitions.ts";

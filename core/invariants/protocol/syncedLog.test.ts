@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { offset } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/index.ts";
-import type { Disk } from "../../sim/disk/disk.ts";
+import type { Disk } from "../../machines/disk/disk.ts";
 import { segmentFileName } from "../../wal/index.ts";
 import { logStart, segmentBytes } from "../../wal/testing/segments.ts";
 import { SyncedLog } from "./syncedLog.ts";

@@ -12,7 +12,7 @@ import {
   snapshotOfFileName,
 } from "../../wal/index.ts";
 import type { SnapshotRecord, WalRecord } from "../../wal/index.ts";
-import type { Disk } from "../../sim/disk/disk.ts";
+import type { Disk } from "../../machines/disk/disk.ts";
 
 /** Shared by all logs, because no bytes are kept between reads. */
 let scratch = new Uint8Array(0);

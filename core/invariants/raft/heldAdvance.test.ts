@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { replay } from "../../sim/world/world.ts";
-import { threeBrokers } from "../../sim/run/scenario.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import { replay } from "../../world/world.ts";
+import { threeBrokers } from "../../run/scenario.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 
 test("a snapshot may end at an entry that was applied while advance is held", () => {
   const applications: WorldEvent[] = [];

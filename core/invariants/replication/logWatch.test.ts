@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { readTrustedRun } from "../../sim/run/readRun.ts";
-import { createWorld } from "../../sim/world/world.ts";
+import { readTrustedRun } from "../../run/readRun.ts";
+import { createWorld } from "../../world/world.ts";
 
 test("a segment may be removed for an earlier truncation while a later one is not durable yet", () => {
   const text = readFileSync(new URL("truncatedTwice.jsonl", import.meta.url), "utf8");

@@ -3,7 +3,7 @@ import { isInternalTopic } from "../../broker/replicas/internalTopic.ts";
 import type { StoredBatch } from "../../broker/replicas/replicaLog.ts";
 import { readBatchHeader } from "../../wire/index.ts";
 import type { Chance } from "../../base/chance.ts";
-import type { Disk } from "../../sim/disk/disk.ts";
+import type { Disk } from "../../machines/disk/disk.ts";
 import { isCompacted, positionIn } from "../partition/committedBatches.ts";
 import type { PartitionHistory } from "../partition/partitionHistory.ts";
 import { LOGS_BOUNDED, LOGS_FOLLOW_LEADER, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";

@@ -8,8 +8,8 @@ import { ProducerStates } from "../../broker/replicas/producerStates.ts";
 import { ReplicaFetcher } from "../../broker/replicas/replicaFetcher.ts";
 import { ReplicaLog } from "../../broker/replicas/replicaLog.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import type { ActionBody } from "../../sim/actions/actions.ts";
-import { threeBrokers } from "../../sim/run/scenario.ts";
+import type { ActionBody } from "../../actions/actions.ts";
+import { threeBrokers } from "../../run/scenario.ts";
 import { AuditedWorld } from "../../../verify/audits/auditedWorld.ts";
 
 const PARTITION = { topic: "orders", partition: 0 } as const;

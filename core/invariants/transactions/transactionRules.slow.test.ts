@@ -10,8 +10,8 @@ import { TransactionCoordinator } from "../../broker/transactions/transactionCoo
 import { TransactionShard } from "../../broker/transactions/transactionShard.ts";
 import { partitionKey } from "../../metadata/index.ts";
 import { encodeRecordBatch, encodeRequest, ErrorCode } from "../../wire/index.ts";
-import type { ActionBody } from "../../sim/actions/actions.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
+import type { ActionBody } from "../../actions/actions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
 import { AuditedWorld } from "../../../verify/audits/auditedWorld.ts";
 import { COORDINATORS_MATCH_LOGS, OFFSETS_KEPT, TRANSACTION_PROTOCOL } from "../rules.ts";
 

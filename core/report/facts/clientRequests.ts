@@ -9,10 +9,10 @@ import type {
   RequestOf,
   ResponseOf,
 } from "../../wire/index.ts";
-import type { ActionOf } from "../../sim/actions/actions.ts";
+import type { ActionOf } from "../../actions/actions.ts";
 import type { SocketAnswer } from "../../clients/clientSide.ts";
 import type { FaultEffect } from "../../clients/requests/faultSpec.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 
 /** A request of an external client and its outcome, with times as the client saw them. */
 export interface SentRequest<Api extends ClientApi = ClientApi> {

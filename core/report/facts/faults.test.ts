@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Action } from "../../sim/actions/actions.ts";
+import type { Action } from "../../actions/actions.ts";
 import { actionStep, mergeSteps } from "./faults.ts";
 
 const merged = (...actions: readonly Action[]) =>

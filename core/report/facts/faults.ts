@@ -1,6 +1,6 @@
 import { nodeList, plainText } from "../../base/richText.ts";
-import { actionDescription } from "../../sim/actions/actions.ts";
-import type { Action, ActionBody } from "../../sim/actions/actions.ts";
+import { actionDescription } from "../../actions/actions.ts";
+import type { Action, ActionBody } from "../../actions/actions.ts";
 import type { ReportMoment } from "../runReport.ts";
 
 /** Something that the test did to the cluster. */

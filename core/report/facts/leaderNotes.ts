@@ -2,9 +2,9 @@ import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { isInternalTopic } from "../../broker/replicas/internalTopic.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
-import { mostUpToDateBroker } from "../../sim/node/mostUpToDateBroker.ts";
-import type { Process } from "../../sim/node/process.ts";
-import type { World } from "../../sim/world/world.ts";
+import { mostUpToDateBroker } from "../../machines/node/mostUpToDateBroker.ts";
+import type { Process } from "../../machines/node/process.ts";
+import type { World } from "../../world/world.ts";
 
 /** An interval in which a partition had one leader, or none. */
 export interface Lead {

@@ -7,8 +7,8 @@ import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { readBatchHeader, readMarker, isTransactional } from "../../wire/recordBatch.ts";
 import type { Marker } from "../../wire/recordBatch.ts";
 import { positionIn } from "../../invariants/partition/committedBatches.ts";
-import { mostUpToDateBroker } from "../../sim/node/mostUpToDateBroker.ts";
-import type { Process } from "../../sim/node/process.ts";
+import { mostUpToDateBroker } from "../../machines/node/mostUpToDateBroker.ts";
+import type { Process } from "../../machines/node/process.ts";
 import { union } from "../offsetRanges.ts";
 import type { Offsets } from "../offsetRanges.ts";
 

@@ -1,10 +1,10 @@
-import type { Action } from "../../sim/actions/actions.ts";
+import type { Action } from "../../actions/actions.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import type { Violation } from "../../invariants/checker.ts";
 import { OWN_CLIENT_ID } from "../../clients/requests/exchange.ts";
-import type { Run } from "../../sim/run/run.ts";
-import type { World } from "../../sim/world/world.ts";
+import type { Run } from "../../run/run.ts";
+import type { World } from "../../world/world.ts";
 import type { ReportSpan } from "../runReport.ts";
 import { filterRequests } from "./clientRequests.ts";
 import type { SentRequest } from "./clientRequests.ts";

@@ -3,8 +3,8 @@ import type { Exchange } from "../../clients/requests/exchange.ts";
 import { clientText } from "../../clients/requests/faultText.ts";
 import { rejectionsOf } from "../../clients/requests/rejections.ts";
 import type { Target } from "../../clients/requests/targets.ts";
-import type { ActionOf } from "../../sim/actions/actions.ts";
-import type { RunOptions } from "../../sim/options/runOptions.ts";
+import type { ActionOf } from "../../actions/actions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
 import type { ReportRejection } from "../runReport.ts";
 
 /** The requests of one client that were rejected for the same reason. */

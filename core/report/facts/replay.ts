@@ -1,12 +1,12 @@
 import { nodeName } from "../../base/format.ts";
-import type { Action } from "../../sim/actions/actions.ts";
-import { createWorld } from "../../sim/world/world.ts";
+import type { Action } from "../../actions/actions.ts";
+import { createWorld } from "../../world/world.ts";
 import type { Exchange } from "../../clients/requests/exchange.ts";
 import { affectsBroker } from "../../clients/requests/faultSpec.ts";
 import { describeFault, describeHit } from "../../clients/requests/faultText.ts";
-import type { Run } from "../../sim/run/run.ts";
-import type { World } from "../../sim/world/world.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { Run } from "../../run/run.ts";
+import type { World } from "../../world/world.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { ReportSpan } from "../runReport.ts";
 import { ClientRequests } from "./clientRequests.ts";
 import { actionStep } from "./faults.ts";

@@ -9,15 +9,15 @@ import {
   offset,
 } from "../../wire/index.ts";
 import type { ClientApi, ClientRequest, RequestOf, ResponseOf } from "../../wire/index.ts";
-import type { ActionBody } from "../../sim/actions/actions.ts";
+import type { ActionBody } from "../../actions/actions.ts";
 import type { SocketAnswer } from "../../clients/clientSide.ts";
 import { encodeAssignment, encodeSubscription } from "../../clients/consumerProtocol.ts";
-import { createWorld } from "../../sim/world/world.ts";
-import { mostUpToDateBroker } from "../../sim/node/mostUpToDateBroker.ts";
+import { createWorld } from "../../world/world.ts";
+import { mostUpToDateBroker } from "../../machines/node/mostUpToDateBroker.ts";
 import type { FaultSpec } from "../../clients/requests/faultSpec.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
-import type { RunOptions } from "../../sim/options/runOptions.ts";
-import type { World } from "../../sim/world/world.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
+import type { World } from "../../world/world.ts";
 import { reportOf } from "../report.ts";
 import type { RunReport } from "../runReport.ts";
 

@@ -2,11 +2,11 @@ import { expect } from "vitest";
 import { nodeId } from "../../base/ids.ts";
 import type { Broker } from "../../broker/index.ts";
 import type { ReplicationMode } from "../../metadata/topicOptions.ts";
-import type { ActionBody } from "../actions/actions.ts";
-import { createWorld } from "../world/world.ts";
-import { DEFAULT_RUN_OPTIONS } from "../options/runOptions.ts";
-import type { RunOptions } from "../options/runOptions.ts";
-import type { World } from "../world/world.ts";
+import type { ActionBody } from "../../actions/actions.ts";
+import { createWorld } from "../../world/world.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
+import type { World } from "../../world/world.ts";
 
 /** A cluster with one topic whose three partitions have different leaders. */
 export class Cluster {

@@ -4,7 +4,7 @@ import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import { isReassigning } from "../../metadata/index.ts";
 import { awaitedByMove } from "../../metadata/moveProgress.ts";
 import { scriptedActions, scriptedRun } from "../../scenario/scriptedRun.ts";
-import { World } from "../world/world.ts";
+import { World } from "../../world/world.ts";
 
 const KEY = "orders-0";
 export const SNAPSHOTS = "snapshotEntries=4 snapshotTrailingEntries=0 partitionFlushBytes=1";

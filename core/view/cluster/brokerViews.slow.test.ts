@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import type { ActionBody, Run, World } from "../../sim/index.ts";
-import { threeBrokers } from "../../sim/run/scenario.ts";
+import { threeBrokers } from "../../run/scenario.ts";
 import { Projector } from "../project.ts";
 import { plainText } from "../narration/richText.ts";
 import type { WorldView } from "../model/world.ts";

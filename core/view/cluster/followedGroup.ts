@@ -6,8 +6,8 @@ import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { PartitionMetadata } from "../../metadata/clusterMetadata.ts";
 import { isReassigning, partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { RaftStatus } from "../../raft/status.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
-import type { Flight } from "../../sim/network/network.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
+import type { Flight } from "../../machines/network/network.ts";
 import type { BrokerSource, ProcessSource, WorldSource } from "../source.ts";
 import { NO_METADATA, newestMetadata } from "./appliedMetadata.ts";
 

@@ -11,7 +11,7 @@ import type {
   GroupOffsetView,
   GroupView,
 } from "../model/clients.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import { Memos } from "../memo.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { ProcessSource, WorldSource } from "../source.ts";

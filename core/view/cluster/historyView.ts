@@ -1,7 +1,7 @@
 import type { ReadMode } from "../../broker/consensus/metadataRead.ts";
 import { describeKeyRequest } from "../../invariants/linearizability.ts";
 import type { KeyHistory, KeyOperation } from "../../invariants/linearizability.ts";
-import type { ReadHistory } from "../../sim/world/readHistory.ts";
+import type { ReadHistory } from "../../world/readHistory.ts";
 import type { HistoryView, OperationView } from "../model/history.ts";
 import { nodeName } from "../narration/richText.ts";
 

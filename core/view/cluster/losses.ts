@@ -8,7 +8,7 @@ import type {
 } from "../../clients/history.ts";
 import type { LossView } from "../model/clients.ts";
 import { LOSSES_MAX } from "../model/world.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import { lostRecords } from "./lostRecords.ts";
 import { operationsWith } from "./records/attempts.ts";
 import type { RecordReader } from "./recordReader.ts";

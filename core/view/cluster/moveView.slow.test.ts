@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { scriptedRun } from "../../scenario/scriptedRun.ts";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import { Projector } from "../project.ts";
 
 test("shows each configuration of a moving Raft group by node name", () => {

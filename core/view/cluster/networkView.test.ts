@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import type { ActionBody, Flight } from "../../sim/index.ts";
-import { threeBrokers } from "../../sim/run/scenario.ts";
+import { threeBrokers } from "../../run/scenario.ts";
 import { Projector } from "../project.ts";
 import type { FlightView } from "../model/network.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { scriptedRun } from "../../scenario/scriptedRun.ts";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import { Projector } from "../project.ts";
 
 /** The marks of each node that has any. The Raft leader is n2 until the script's first fault. */

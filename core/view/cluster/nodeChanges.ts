@@ -1,4 +1,4 @@
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { NodeChange, NodeView } from "../model/node.ts";
 import type { Step } from "../narration/status/step.ts";
 import type { EventContext } from "./eventContext.ts";

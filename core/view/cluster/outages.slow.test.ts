@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { SCENARIOS } from "../../scenario/scenarios.ts";
 import { scriptedRun } from "../../scenario/scriptedRun.ts";
-import { createWorld, replay } from "../../sim/world/world.ts";
+import { createWorld, replay } from "../../world/world.ts";
 import type { PeriodView } from "../model/periods.ts";
 import { Projector } from "../project.ts";
 import { Outages, PERIODS_MAX } from "./outages.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { scriptedRun } from "../../scenario/scriptedRun.ts";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import type { RecentEntriesView } from "../model/log.ts";
 import { Projector } from "../project.ts";
 

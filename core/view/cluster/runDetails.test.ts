@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createWorld } from "../../sim/world/world.ts";
-import { threeBrokers } from "../../sim/run/scenario.ts";
+import { createWorld } from "../../world/world.ts";
+import { threeBrokers } from "../../run/scenario.ts";
 import { Projector } from "../project.ts";
 
 test("names a record's steps and a failover once, although every node applies them", () => {

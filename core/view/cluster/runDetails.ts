@@ -1,4 +1,4 @@
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { RunDetailView } from "../model/run.ts";
 import type { Tone } from "../model/text.ts";
 import { nodeName } from "../narration/richText.ts";

@@ -1,5 +1,5 @@
-import { actionDescription } from "../../sim/actions/actions.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import { actionDescription } from "../../actions/actions.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import { count, nodeName, plainText } from "../narration/richText.ts";
 import type { EventContext } from "./eventContext.ts";
 import type { EventView } from "../model/event.ts";

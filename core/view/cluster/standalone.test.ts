@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import type { ActionBody } from "../../sim/index.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
 import { standaloneSentence } from "../narration/status/standaloneSentence.ts";
 import { Projector } from "../index.ts";
 import { plainText } from "../narration/richText.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import { threeBrokers } from "../../sim/index.ts";
 import { summaryView } from "./summaryView.ts";
 import { projectedWorld } from "../testing/projectedWorld.contract.ts";

@@ -2,7 +2,7 @@ import type { Transaction } from "../../broker/transactions/transaction.ts";
 import { decodeTransaction } from "../../broker/transactions/transactionRecord.ts";
 import type { ProducerProbe } from "../../clients/clientProbe.ts";
 import type { History, RequestRecord } from "../../clients/history.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import { decodeRecordBatch, errorName, isRetriable } from "../../wire/index.ts";
 import { cached } from "../memo.ts";
 import type { PartitionView } from "../model/partition.ts";

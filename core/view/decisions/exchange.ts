@@ -1,5 +1,5 @@
-import type { Flight } from "../../sim/network/network.ts";
-import type { Delivery } from "../../sim/world/causeLog.ts";
+import type { Flight } from "../../machines/network/network.ts";
+import type { Delivery } from "../../world/causeLog.ts";
 import type { EventContext } from "../cluster/eventContext.ts";
 import type { Step } from "../narration/status/step.ts";
 

@@ -1,6 +1,6 @@
 import type { RaftDecision } from "../../raft/trace.ts";
-import type { Flight, Payload } from "../../sim/network/network.ts";
-import type { Delivery } from "../../sim/world/causeLog.ts";
+import type { Flight, Payload } from "../../machines/network/network.ts";
+import type { Delivery } from "../../world/causeLog.ts";
 import { Commands } from "../cluster/commands.ts";
 import { flightView, messageNoun } from "../cluster/flightView.ts";
 import { payloadFacts } from "../cluster/requests/requestFacts.ts";

@@ -1,7 +1,7 @@
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { RaftDecision } from "../../raft/trace.ts";
-import type { Flight } from "../../sim/network/network.ts";
-import type { Delivery } from "../../sim/world/causeLog.ts";
+import type { Flight } from "../../machines/network/network.ts";
+import type { Delivery } from "../../world/causeLog.ts";
 import { Commands } from "../cluster/commands.ts";
 import { messageNoun } from "../cluster/flightView.ts";
 import { capitalize, entrySpan, nodeList, plainText, spelled } from "../narration/richText.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { nodeId } from "../../base/ids.ts";
-import { createWorld } from "../../sim/world/world.ts";
-import { threeBrokers } from "../../sim/run/scenario.ts";
+import { createWorld } from "../../world/world.ts";
+import { threeBrokers } from "../../run/scenario.ts";
 import { diskCut } from "./diskCut.ts";
 
 const NODE = nodeId(1);

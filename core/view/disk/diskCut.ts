@@ -1,6 +1,6 @@
 import { recoverWal, segmentOfFileName } from "../../wal/index.ts";
 import type { NodeId } from "../../base/ids.ts";
-import type { DiskFile } from "../../sim/disk/diskFaults.ts";
+import type { DiskFile } from "../../machines/disk/diskFaults.ts";
 import type { DiskCutView } from "../model/disk.ts";
 
 /**

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { index, leaderEpoch, nodeId, offset, term } from "../../base/index.ts";
-import { NO_DISK_FAULTS } from "../../sim/disk/diskFaults.ts";
-import type { DiskFile } from "../../sim/disk/diskFaults.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
+import { NO_DISK_FAULTS } from "../../machines/disk/diskFaults.ts";
+import type { DiskFile } from "../../machines/disk/diskFaults.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
 import * as wal from "../../wal/index.ts";
 import type { WalRecord } from "../../wal/index.ts";
 import { segmentBytes } from "../../wal/testing/segments.ts";

@@ -1,6 +1,6 @@
 import { segmentOfFileName, snapshotOfFileName } from "../../wal/index.ts";
 import type { NodeId } from "../../base/ids.ts";
-import type { DiskFile } from "../../sim/disk/diskFaults.ts";
+import type { DiskFile } from "../../machines/disk/diskFaults.ts";
 import { diskCut } from "./diskCut.ts";
 import type { DiskItem } from "./diskItem.ts";
 import { diskNote } from "../narration/diskNote.ts";

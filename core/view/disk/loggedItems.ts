@@ -1,4 +1,4 @@
-import type { DiskFile } from "../../sim/disk/diskFaults.ts";
+import type { DiskFile } from "../../machines/disk/diskFaults.ts";
 import { RECORD_HEADER_BYTES, segmentOfFileName } from "../../wal/index.ts";
 import { partitionName } from "../cluster/eventContext.ts";
 import type { RecordReader } from "../cluster/recordReader.ts";

@@ -1,4 +1,4 @@
-import type { DiskFile } from "../../sim/disk/diskFaults.ts";
+import type { DiskFile } from "../../machines/disk/diskFaults.ts";
 import { diskItem } from "./diskItem.ts";
 import type { DiskItem, FoundIn } from "./diskItem.ts";
 import { SegmentScan } from "./segmentScan.ts";

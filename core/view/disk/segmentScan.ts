@@ -7,7 +7,7 @@ import {
   RECORD_HEADER_BYTES,
   SEGMENT_HEADER_BYTES,
 } from "../../wal/index.ts";
-import type { DiskFile } from "../../sim/disk/diskFaults.ts";
+import type { DiskFile } from "../../machines/disk/diskFaults.ts";
 import type {
   FormatVersion,
   RecordHeader,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import { threeBrokers } from "../../sim/index.ts";
 import type { ActionBody } from "../../sim/index.ts";
 import { METADATA_LOG } from "../model/writePath.ts";

@@ -1,5 +1,5 @@
 import { hexWord } from "../../base/hex.ts";
-import type { DiskCrash, DiskFile, DiskProbe } from "../../sim/disk/diskFaults.ts";
+import type { DiskCrash, DiskFile, DiskProbe } from "../../machines/disk/diskFaults.ts";
 import type { WorldEvent } from "../../sim/index.ts";
 import {
   FORMAT_VERSION,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { nodeId } from "../../base/ids.ts";
-import { NO_DISK_FAULTS } from "../../sim/disk/diskFaults.ts";
+import { NO_DISK_FAULTS } from "../../machines/disk/diskFaults.ts";
 import { LOG_SIZES_MAX, WrittenLogs } from "./writtenLogs.ts";
 
 const NODE = nodeId(1);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ActionBody } from "../../sim/index.ts";
-import { createWorld } from "../../sim/world/world.ts";
-import { threeBrokers } from "../../sim/run/scenario.ts";
+import { createWorld } from "../../world/world.ts";
+import { threeBrokers } from "../../run/scenario.ts";
 import type { Inspected } from "../model/inspection.ts";
 import { Projector } from "../project.ts";
 import type { WorldView } from "../model/world.ts";

@@ -1,4 +1,4 @@
-import type { DiskFaults } from "../../sim/disk/diskFaults.ts";
+import type { DiskFaults } from "../../machines/disk/diskFaults.ts";
 import type { WalRecordKind } from "../../wal/index.ts";
 import type { Tone } from "./text.ts";
 

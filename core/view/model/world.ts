@@ -1,4 +1,4 @@
-import type { DiskFaults } from "../../sim/disk/diskFaults.ts";
+import type { DiskFaults } from "../../machines/disk/diskFaults.ts";
 import type { BrokerPartView } from "./clients.ts";
 import type { DiskBytesView, DiskView } from "./disk.ts";
 import type { EventView, SentenceView, TimelineView } from "./event.ts";

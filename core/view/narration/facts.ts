@@ -1,4 +1,4 @@
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { EventView } from "../model/event.ts";
 import { nameNoun, say } from "./richText.ts";
 import { withoutLeader } from "./status/electionSentence.ts";

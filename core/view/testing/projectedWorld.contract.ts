@@ -1,4 +1,4 @@
-import { createWorld } from "../../sim/world/world.ts";
+import { createWorld } from "../../world/world.ts";
 import type { Run, World } from "../../sim/index.ts";
 import { Projector } from "../index.ts";
 import type { WorldView } from "../model/world.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { plainText } from "../../base/richText.ts";
 import { scriptedRun } from "../../scenario/scriptedRun.ts";
-import { createWorld } from "../../sim/world/world.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import { createWorld } from "../../world/world.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { NodeView } from "../model/node.ts";
 import { Projector } from "../project.ts";
 import { node, scene } from "../testing/scene.ts";

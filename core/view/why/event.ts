@@ -1,6 +1,6 @@
 import type { MetadataCommand } from "../../metadata/command.ts";
 import { isObserver } from "../../metadata/majority.ts";
-import { actionDescription } from "../../sim/actions/actions.ts";
+import { actionDescription } from "../../actions/actions.ts";
 import type { CausedEvent } from "../../sim/index.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
 import { reasonFor } from "../decisions/decisions.ts";

@@ -1,7 +1,7 @@
 import type { Action, Flight, Run, World, WorldEvent } from "../../sim/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { ExplainedFact, Explanation, ExplanationStep } from "../model/why.ts";
-import { withRoleLoop } from "../../sim/world/worldEvent.ts";
+import { withRoleLoop } from "../../world/worldEvent.ts";
 import { plainText } from "../narration/richText.ts";
 
 /** A point on the line of a node or client. */

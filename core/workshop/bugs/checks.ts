@@ -1,6 +1,6 @@
 import { EARLY_INVARIANTS } from "../../invariants/rules.ts";
 import type { ProfileName } from "../../explore/search.ts";
-import type { RunOptions } from "../../sim/options/runOptions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
 import type { Check } from "../task.ts";
 
 /** A run with partitions takes several times as long. */

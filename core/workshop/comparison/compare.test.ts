@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { ReplicaLog } from "../../broker/replicas/replicaLog.ts";
 import { RaftLog } from "../../raft/log/log.ts";
-import type { Action, ActionBody } from "../../sim/actions/actions.ts";
+import type { Action, ActionBody } from "../../actions/actions.ts";
 import { judge } from "../../explore/index.ts";
 import type { Verdict } from "../../explore/verdict.ts";
-import type { Run } from "../../sim/run/run.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../sim/options/runOptions.ts";
+import type { Run } from "../../run/run.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
 import { compare } from "./compare.ts";
 import type { Comparison, FirstDifference, Ladder } from "./comparison.ts";
 import { REFERENCE_EXTRA_US, record } from "./record.ts";

@@ -1,6 +1,6 @@
 import { capitalize } from "../../base/richText.ts";
 import { nodeName, nodeNames } from "../../base/format.ts";
-import { payloadName } from "../../sim/network/payloadName.ts";
+import { payloadName } from "../../machines/network/payloadName.ts";
 import { errorName, isRetriable } from "../../wire/index.ts";
 import type { Subject } from "./member.ts";
 import { CLIENT, isEarly } from "./history.ts";

@@ -1,8 +1,8 @@
-import type { Action } from "../../sim/actions/actions.ts";
-import type { Endpoint } from "../../sim/network/endpoint.ts";
-import type { Flight } from "../../sim/network/network.ts";
-import { payloadName } from "../../sim/network/payloadName.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { Action } from "../../actions/actions.ts";
+import type { Endpoint } from "../../machines/network/endpoint.ts";
+import type { Flight } from "../../machines/network/network.ts";
+import { payloadName } from "../../machines/network/payloadName.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import { flightView } from "../../view/cluster/flightView.ts";
 import type { FlightView } from "../../view/model/network.ts";
 import { NO_MEMBER, lastOf } from "./member.ts";

@@ -2,7 +2,7 @@ import { index } from "../../base/ids.ts";
 import type { Broker } from "../../broker/index.ts";
 import type { SequencedBatch } from "../../broker/replicas/sequencedBatch.ts";
 import type { PartitionKey } from "../../metadata/index.ts";
-import type { Process } from "../../sim/node/process.ts";
+import type { Process } from "../../machines/node/process.ts";
 import type { LadderCondition, LadderRole, LogCell } from "./comparison.ts";
 
 /**

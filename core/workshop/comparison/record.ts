@@ -1,12 +1,12 @@
 import type { NodeId } from "../../base/ids.ts";
-import type { Action } from "../../sim/actions/actions.ts";
-import { createWorld } from "../../sim/world/world.ts";
-import type { LinkFault } from "../../sim/network/linkFaults.ts";
-import { messageId } from "../../sim/network/messageSelector.ts";
-import type { Flight } from "../../sim/network/network.ts";
-import type { Run } from "../../sim/run/run.ts";
-import type { World } from "../../sim/world/world.ts";
-import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { Action } from "../../actions/actions.ts";
+import { createWorld } from "../../world/world.ts";
+import type { LinkFault } from "../../machines/network/linkFaults.ts";
+import { messageId } from "../../machines/network/messageSelector.ts";
+import type { Flight } from "../../machines/network/network.ts";
+import type { Run } from "../../run/run.ts";
+import type { World } from "../../world/world.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import { NO_MEMBER, readMember } from "./member.ts";
 import type { Member, Subject } from "./member.ts";
 

@@ -1,7 +1,7 @@
 import { capitalize, nodeNoun, plainText, say } from "../../base/richText.ts";
 import type { RichText } from "../../base/richText.ts";
-import { actionDescription } from "../../sim/actions/actions.ts";
-import type { Flight } from "../../sim/network/network.ts";
+import { actionDescription } from "../../actions/actions.ts";
+import type { Flight } from "../../machines/network/network.ts";
 import { flightView, messageNoun } from "../../view/cluster/flightView.ts";
 import type { PlayedAction } from "./record.ts";
 

@@ -1,8 +1,8 @@
 import { RaftLog } from "../../raft/log/log.ts";
-import { Nodes } from "../../sim/world/nodes.ts";
-import { NodeProcess } from "../../sim/node/process.ts";
-import type { Run } from "../../sim/run/run.ts";
-import { World } from "../../sim/world/world.ts";
+import { Nodes } from "../../world/nodes.ts";
+import { NodeProcess } from "../../machines/node/process.ts";
+import type { Run } from "../../run/run.ts";
+import { World } from "../../world/world.ts";
 import type { Edit, Region } from "../task.ts";
 import { addProbes } from "./addProbes.ts";
 import type { Probe } from "./addProbes.ts";

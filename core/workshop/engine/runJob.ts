@@ -1,7 +1,7 @@
 import { assert } from "../../base/assert.ts";
 import { isOfCluster, judge, shrink } from "../../explore/index.ts";
 import type { Counterexample } from "../../explore/index.ts";
-import type { Run } from "../../sim/run/run.ts";
+import type { Run } from "../../run/run.ts";
 import { compare } from "../comparison/compare.ts";
 import { record, REFERENCE_EXTRA_US } from "../comparison/record.ts";
 import type { Job, JobResult, JobUpdate, Tally } from "../job.ts";

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, test } from "vitest";
-import { INVARIANT_IDS } from "../../../core/sim/options/invariantIds.ts";
+import { INVARIANT_IDS } from "../../../core/machines/options/invariantIds.ts";
 import { HEALTHY_BROKER_RUNS } from "../../../core/invariants/rules.ts";
 import { judge } from "../../../core/explore/index.ts";
-import type { Run } from "../../../core/sim/run/run.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../../core/sim/options/runOptions.ts";
+import type { Run } from "../../../core/run/run.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../../core/machines/options/runOptions.ts";
 import { CAUSES } from "../../../core/workshop/engine/findCounterexample.ts";
 import { solve, SOLUTIONS } from "../../../core/workshop/exercises/solutions.ts";
 import { editOf, EXERCISES, regionsOf, TASKS } from "../../../core/workshop/index.ts";

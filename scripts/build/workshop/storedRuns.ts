@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
-import type { Run } from "../../../core/sim/run/run.ts";
-import { formatRun } from "../../../core/sim/run/runText.ts";
+import type { Run } from "../../../core/run/run.ts";
+import { formatRun } from "../../../core/run/runText.ts";
 import { FAMOUS_BUGS } from "../../../core/workshop/index.ts";
 import type { Counterexample } from "../../../core/workshop/index.ts";
 import { parseRunFile } from "../../../src/share/runFile.ts";

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import type { AnyField, FieldTable } from "@chronik/core/base";
-import { messageField } from "@chronik/core/sim/network/messageSelector";
+import { messageField } from "@chronik/core/machines/network/messageSelector";
 
 /** Arbitrary Unicode text, the separators of every format, and some valid names. */
 const anyText = fc.oneof(

@@ -8,7 +8,7 @@ import { commit, heartbeat } from "../../../core/broker/groups/testing/groupRequ
 import { join, sync } from "../../../core/broker/groups/testing/testCoordinators.ts";
 import { encodeRequest, ErrorCode } from "../../../core/wire/index.ts";
 import type { ClientRequest } from "../../../core/wire/index.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../../core/sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../../core/machines/options/runOptions.ts";
 import { AuditedWorld } from "../auditedWorld.ts";
 import {
   COORDINATORS_MATCH_LOGS,

@@ -7,7 +7,7 @@ import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../core/broker/replicas
 import { encodeRequest, ErrorCode } from "../../../core/wire/index.ts";
 import type { ClientRequest, RequestOf } from "../../../core/wire/index.ts";
 import { encodeSubscription } from "../../../core/clients/consumerProtocol.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../../core/sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../../core/machines/options/runOptions.ts";
 import { AuditedWorld } from "../auditedWorld.ts";
 
 afterEach(() => void vi.restoreAllMocks());

@@ -4,8 +4,8 @@ import { Controller } from "../../../core/broker/controller/controller.ts";
 import { Placement } from "../../../core/broker/controller/placement.ts";
 import { Topics } from "../../../core/broker/controller/topics.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../../../core/wire/index.ts";
-import type { ActionBody } from "../../../core/sim/actions/actions.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../../core/sim/options/runOptions.ts";
+import type { ActionBody } from "../../../core/actions/actions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../../core/machines/options/runOptions.ts";
 import { AuditedWorld } from "../auditedWorld.ts";
 
 const CREATE = {

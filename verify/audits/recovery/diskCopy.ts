@@ -1,7 +1,7 @@
 import type { BrokerConfig } from "../../../core/broker/index.ts";
 import type { Recovered } from "../../../core/broker/storage/recover.ts";
 import type { Chance } from "../../../core/base/chance.ts";
-import type { PlacedRecord } from "../../../core/sim/disk/walFiles.ts";
+import type { PlacedRecord } from "../../../core/machines/disk/walFiles.ts";
 
 /** The files and settings from which a broker would start. */
 export interface DiskCopy {

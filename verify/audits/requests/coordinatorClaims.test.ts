@@ -4,7 +4,7 @@ import { GroupCoordinator } from "../../../core/broker/groups/groupCoordinator.t
 import { heartbeat } from "../../../core/broker/groups/testing/groupRequests.ts";
 import { OFFSETS_TOPIC } from "../../../core/broker/replicas/internalTopic.ts";
 import { encodeRequest, ErrorCode } from "../../../core/wire/index.ts";
-import { threeBrokers } from "../../../core/sim/run/scenario.ts";
+import { threeBrokers } from "../../../core/run/scenario.ts";
 import { AuditedWorld } from "../auditedWorld.ts";
 import { ledOfGroup } from "./coordinatorClaims.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { encodeBase64 } from "../../../core/base/base64.ts";
 import { ConfigOperation, ConfigResourceType, encodeRequest } from "../../../core/wire/index.ts";
-import { threeBrokers } from "../../../core/sim/run/scenario.ts";
+import { threeBrokers } from "../../../core/run/scenario.ts";
 import { AuditedWorld } from "../auditedWorld.ts";
 
 test("a broker whose disk is full may hold a change of configs until its timeout", () => {

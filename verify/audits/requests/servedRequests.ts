@@ -2,7 +2,7 @@ import { assert } from "../../../core/base/assert.ts";
 import type { Broker, BrokerInput, BrokerOutput } from "../../../core/broker/index.ts";
 import { decodeRequest, decodeResponse } from "../../../core/wire/index.ts";
 import type { ClientApi, RequestOf, ResponseOf } from "../../../core/wire/index.ts";
-import type { NodeProcess } from "../../../core/sim/node/process.ts";
+import type { NodeProcess } from "../../../core/machines/node/process.ts";
 import type { Breach } from "../../../core/invariants/checker.ts";
 
 interface ServedOf<Api extends ClientApi> {

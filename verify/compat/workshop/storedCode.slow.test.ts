@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parser } from "@lezer/javascript";
 import { afterEach, assert, describe, expect, test } from "vitest";
-import { DEFAULT_RUN_OPTIONS } from "../../../core/sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../../core/machines/options/runOptions.ts";
 import { regionsOf, TASKS } from "../../../core/workshop/index.ts";
 import type { Edit, Region, WorkshopTask } from "../../../core/workshop/index.ts";
 import { Drafts } from "../../../src/workshop/drafts.ts";

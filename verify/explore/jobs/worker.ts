@@ -3,7 +3,7 @@ import { parentPort } from "node:worker_threads";
 import { isOfCluster, judge, shrink } from "../../../core/explore/index.ts";
 import type { Failure, Finding } from "../../../core/explore/index.ts";
 import type { SimRun } from "../../../core/explore/faults/simWorld.ts";
-import { changedOptions, formatRun } from "../../../core/sim/run/runText.ts";
+import { changedOptions, formatRun } from "../../../core/run/runText.ts";
 import { FINAL_CHECK } from "../profiles/long/long.ts";
 import { explorerOf, isLong } from "../profiles/profiles.ts";
 import type { Outcome, SearchJob } from "./job.ts";

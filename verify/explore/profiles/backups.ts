@@ -6,8 +6,8 @@ import { endFaults, ISR, REPLICATION_OPTIONS } from "../../../core/explore/profi
 import { KAFKA_CONFIGS, nodeCounts } from "../../../core/explore/profiles/options.ts";
 import { produce, TOPIC } from "../../../core/explore/profiles/partitionMoves.ts";
 import { electLeader } from "../../../core/explore/profiles/raft.ts";
-import type { Process } from "../../../core/sim/node/process.ts";
-import type { World } from "../../../core/sim/world/world.ts";
+import type { Process } from "../../../core/machines/node/process.ts";
+import type { World } from "../../../core/world/world.ts";
 import { notRecovered } from "./long/operator/recovery.ts";
 
 function write(director: Director, countMax: number): void {

@@ -10,7 +10,7 @@ import {
   rebootAll,
   skewClock,
 } from "../../../core/explore/faults/moves.ts";
-import type { World } from "../../../core/sim/world/world.ts";
+import type { World } from "../../../core/world/world.ts";
 import type { Director, Move, Profile } from "../../../core/explore/director.ts";
 import * as requests from "./controllerRequests.ts";
 import { metadataOf, TIMEOUT_MS } from "./controllerRequests.ts";

@@ -7,8 +7,8 @@ import { EMPTY_METADATA, memberIds, NO_TOPIC_ID } from "../../../core/metadata/i
 import type { ClusterMetadata, PartitionMetadata } from "../../../core/metadata/index.ts";
 import { ALL_API_VERSIONS, ConfigOperation, ConfigResourceType } from "../../../core/wire/index.ts";
 import type { AdminCommand, ClientRequest, CreatableTopic } from "../../../core/wire/index.ts";
-import { mostUpToDateBroker } from "../../../core/sim/node/mostUpToDateBroker.ts";
-import type { World } from "../../../core/sim/world/world.ts";
+import { mostUpToDateBroker } from "../../../core/machines/node/mostUpToDateBroker.ts";
+import type { World } from "../../../core/world/world.ts";
 import type { Director, Move } from "../../../core/explore/director.ts";
 import { usually } from "../../../core/explore/profiles/rawRequests.ts";
 

@@ -14,7 +14,7 @@ import type {
   OffsetCommitRequest,
 } from "../../../core/wire/index.ts";
 import { coordinatorPartition } from "../../audits/requests/coordinatorClaims.ts";
-import type { World } from "../../../core/sim/world/world.ts";
+import type { World } from "../../../core/world/world.ts";
 import type { Director, Move } from "../../../core/explore/director.ts";
 import {
   hasTopic,

@@ -2,9 +2,13 @@ import { PRODUCTION_BROKER_CONFIG } from "../../../core/broker/productionConfig.
 import type { Profile } from "../../../core/explore/director.ts";
 import { ISR } from "../../../core/explore/profiles/isr.ts";
 import { MEMBERSHIP } from "../../../core/explore/profiles/membership.ts";
-import { FAST_TEST_OPTIONS, pageOptions, TEST_OPTIONS } from "../../../core/sim/options/presets.ts";
-import { DEFAULT_RUN_OPTIONS, RUN_OPTIONS } from "../../../core/sim/options/runOptions.ts";
-import type { RunOptions } from "../../../core/sim/options/runOptions.ts";
+import {
+  FAST_TEST_OPTIONS,
+  pageOptions,
+  TEST_OPTIONS,
+} from "../../../core/machines/options/presets.ts";
+import { DEFAULT_RUN_OPTIONS, RUN_OPTIONS } from "../../../core/machines/options/runOptions.ts";
+import type { RunOptions } from "../../../core/machines/options/runOptions.ts";
 
 /** The options that users run if they set none. */
 export const PRODUCT_DEFAULTS = {

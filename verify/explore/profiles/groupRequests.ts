@@ -12,7 +12,7 @@ import type { ClusterMetadata } from "../../../core/metadata/index.ts";
 import type { Director } from "../../../core/explore/director.ts";
 import { leadersOf, OFFSETS_KEY } from "../../../core/explore/profiles/coordinatorMoves.ts";
 import { send, usually } from "../../../core/explore/profiles/rawRequests.ts";
-import type { World } from "../../../core/sim/world/world.ts";
+import type { World } from "../../../core/world/world.ts";
 import type { RequestOf } from "../../../core/wire/index.ts";
 import type { Weights } from "../../../core/base/chance.ts";
 import {

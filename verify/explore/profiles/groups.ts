@@ -1,7 +1,7 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../core/broker/replicas/internalTopic.ts";
 import { GROUP, TOPICS } from "./groupRequests.ts";
 import { diskFault, disturb, isolate, plain, reboot } from "../../../core/explore/faults/moves.ts";
-import type { World } from "../../../core/sim/world/world.ts";
+import type { World } from "../../../core/world/world.ts";
 import type { Director, Move, Profile } from "../../../core/explore/director.ts";
 import * as raw from "./consumerRequests.ts";
 import {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { CODEC } from "../../../core/host/replicate/codec.ts";
 import { Explorer } from "../../../core/explore/explorer.ts";
-import { memberProfile } from "../../../core/replicate/sim/profile.ts";
+import { memberProfile } from "../../../core/replicateCheck/profile.ts";
 import { profileOf } from "../../../core/explore/profiles/profiles.ts";
 
 /** The time of each `apply` in a short search whose snapshots have this many extra bytes. */

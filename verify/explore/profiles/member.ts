@@ -2,9 +2,9 @@ import { CODEC } from "../../../core/host/replicate/codec.ts";
 import { KeyHistory, LINEARIZABLE } from "../../../core/invariants/linearizability.ts";
 import type { KeyRequest, KeyResult } from "../../../core/invariants/linearizability.ts";
 import type { Profile } from "../../../core/explore/director.ts";
-import { memberProfile } from "../../../core/replicate/sim/profile.ts";
-import type { MemberWorld } from "../../../core/replicate/sim/memberWorld.ts";
-import type { ClientRequest } from "../../../core/replicate/sim/workload.ts";
+import { memberProfile } from "../../../core/replicateCheck/profile.ts";
+import type { MemberWorld } from "../../../core/replicateCheck/memberWorld.ts";
+import type { ClientRequest } from "../../../core/replicateCheck/workload.ts";
 import { Registers } from "../../crashloop/registers.ts";
 
 const KEY = "x";

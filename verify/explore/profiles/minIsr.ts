@@ -14,9 +14,9 @@ import {
   TOPIC,
 } from "../../../core/explore/profiles/partitionMoves.ts";
 import { minIsrOf } from "../../../core/metadata/minIsr.ts";
-import { mostUpToDateBroker } from "../../../core/sim/node/mostUpToDateBroker.ts";
-import type { Process } from "../../../core/sim/node/process.ts";
-import type { World } from "../../../core/sim/world/world.ts";
+import { mostUpToDateBroker } from "../../../core/machines/node/mostUpToDateBroker.ts";
+import type { Process } from "../../../core/machines/node/process.ts";
+import type { World } from "../../../core/world/world.ts";
 import { electController, loseDisk, observersOf, shapes } from "./observers.ts";
 
 const PARTITION = { topic: TOPIC, partition: 0 } as const;

@@ -18,7 +18,7 @@ import {
 import { electLeader } from "../../../core/explore/profiles/raft.ts";
 import { endure, retry } from "../../../core/explore/strategies.ts";
 import type { SimWorld } from "../../../core/explore/faults/simWorld.ts";
-import type { Process } from "../../../core/sim/node/process.ts";
+import type { Process } from "../../../core/machines/node/process.ts";
 import { cancel, move, operationRound, queryHealth } from "./operations.ts";
 
 /** Long enough for most moves to complete. */

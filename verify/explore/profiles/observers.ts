@@ -11,8 +11,8 @@ import {
   TOPIC,
 } from "../../../core/explore/profiles/partitionMoves.ts";
 import { isObserver } from "../../../core/metadata/majority.ts";
-import type { Process } from "../../../core/sim/node/process.ts";
-import type { World } from "../../../core/sim/world/world.ts";
+import type { Process } from "../../../core/machines/node/process.ts";
+import type { World } from "../../../core/world/world.ts";
 
 /** A row of options, from pairs of a node count and a controller count. */
 export const shapes = (...pairs: (readonly [number, number])[]): Profile["options"][number] =>

@@ -11,9 +11,9 @@ import {
   produceFor,
   TOPIC,
 } from "../../../core/explore/profiles/partitionMoves.ts";
-import { isHeld } from "../../../core/sim/network/messageSelector.ts";
-import { HEALTHY_LINK } from "../../../core/sim/network/linkFaults.ts";
-import { electionUs } from "../../../core/sim/options/runOptions.ts";
+import { isHeld } from "../../../core/machines/network/messageSelector.ts";
+import { HEALTHY_LINK } from "../../../core/machines/network/linkFaults.ts";
+import { electionUs } from "../../../core/machines/options/runOptions.ts";
 import { weighted } from "../../../core/base/chance.ts";
 import type { Weights } from "../../../core/base/chance.ts";
 

@@ -10,8 +10,8 @@ import {
   TOPIC,
 } from "../../../core/explore/profiles/partitionMoves.ts";
 import { electLeader, FAST_TIMING, RAFT } from "../../../core/explore/profiles/raft.ts";
-import type { Process } from "../../../core/sim/node/process.ts";
-import type { World } from "../../../core/sim/world/world.ts";
+import type { Process } from "../../../core/machines/node/process.ts";
+import type { World } from "../../../core/world/world.ts";
 
 const memberOn = ({ broker }: Process) => broker?.raftPartitions?.groups.get(KEY);
 

@@ -1,7 +1,7 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../core/broker/replicas/internalTopic.ts";
 import { diskFault, disturb, isolate, plain, reboot } from "../../../core/explore/faults/moves.ts";
-import { HEALTHY_LINK } from "../../../core/sim/network/linkFaults.ts";
-import type { World } from "../../../core/sim/world/world.ts";
+import { HEALTHY_LINK } from "../../../core/machines/network/linkFaults.ts";
+import type { World } from "../../../core/world/world.ts";
 import type { Director, Move, Profile } from "../../../core/explore/director.ts";
 import { createTopic } from "../../../core/explore/profiles/coordinatorMoves.ts";
 import { endFaults, ISR } from "../../../core/explore/profiles/isr.ts";

@@ -1,6 +1,6 @@
 import { runOptionsOf } from "../../../core/host/cluster/clusterOptions.ts";
 import type { ClusterOptions } from "../../../core/host/cluster/clusterOptions.ts";
-import { createWorld } from "../../../core/sim/world/world.ts";
+import { createWorld } from "../../../core/world/world.ts";
 import type { ActionBody, World } from "../../../core/sim/index.ts";
 import type { Fault } from "../steps/steps.ts";
 import type { Link, Target } from "./target.ts";

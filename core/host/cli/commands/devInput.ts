@@ -3,7 +3,7 @@ import type { AnyField, FieldTable } from "../../../base/field.ts";
 import { bareKeys, DirectiveError, textOf } from "../../../scenario/datadriven/arguments.ts";
 import { parseCommandLine } from "../../../scenario/datadriven/dataFile.ts";
 import type { Directive } from "../../../scenario/datadriven/dataFile.ts";
-import { ACTIONS, isActionKind, tableOf } from "../../../sim/actions/actions.ts";
+import { ACTIONS, isActionKind, tableOf } from "../../../actions/actions.ts";
 import type { ActionBody } from "../../../sim/index.ts";
 import { actionOf } from "../../../scenario/storyAction.ts";
 import { suggest } from "../../terminal/suggest.ts";

@@ -7,7 +7,7 @@ import { hasQuorum, isMember, isReassigning } from "../../../metadata/index.ts";
 import { electableOf } from "../../../metadata/eligible.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
 import type { Process, RequestOutcome, World } from "../../../sim/index.ts";
-import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../machines/node/mostUpToDateBroker.ts";
 import type { Check } from "../conditions.ts";
 
 /**

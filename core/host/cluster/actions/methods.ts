@@ -1,9 +1,9 @@
 import type { AnyField } from "../../../base/field.ts";
-import { ACTIONS } from "../../../sim/actions/actions.ts";
-import { diskActions } from "../../../sim/actions/diskActions.ts";
-import { networkActions } from "../../../sim/actions/networkActions.ts";
-import { nodeActions } from "../../../sim/actions/nodeActions.ts";
-import { raftActions } from "../../../sim/actions/raftActions.ts";
+import { ACTIONS } from "../../../actions/actions.ts";
+import { diskActions } from "../../../actions/diskActions.ts";
+import { networkActions } from "../../../actions/networkActions.ts";
+import { nodeActions } from "../../../actions/nodeActions.ts";
+import { raftActions } from "../../../actions/raftActions.ts";
 import type { ActionBody } from "../../../sim/index.ts";
 import type { AdminResult } from "../../../wire/index.ts";
 import { isObject } from "../../arguments.ts";

@@ -1,7 +1,7 @@
 import { validationError } from "../../../base/field.ts";
 import type { AnyField, FieldTable } from "../../../base/field.ts";
-import { ACTIONS, isActionKind, tableOf } from "../../../sim/actions/actions.ts";
-import type { ActionBody } from "../../../sim/actions/actions.ts";
+import { ACTIONS, isActionKind, tableOf } from "../../../actions/actions.ts";
+import type { ActionBody } from "../../../actions/actions.ts";
 import { ANY, BROKER, brokerId, checkFields, isObject, show } from "../../arguments.ts";
 import { suggest } from "../../terminal/suggest.ts";
 

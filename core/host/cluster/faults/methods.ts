@@ -1,7 +1,7 @@
 /* oxlint-disable typescript/require-await -- Errors must reject the promise instead of throwing. */
-import { connectionsOf } from "../../../sim/actions/requestFaultActions.ts";
+import { connectionsOf } from "../../../actions/requestFaultActions.ts";
 import type { RequestMatch, World } from "../../../sim/index.ts";
-import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../machines/node/mostUpToDateBroker.ts";
 import { checkValue, STRING } from "../../arguments.ts";
 import type { ClusterContext } from "../context.ts";
 import { injectFaultAction, matchOf } from "./options.ts";

@@ -1,7 +1,7 @@
 import { custom } from "../../../base/field.ts";
 import type { FieldTable } from "../../../base/field.ts";
-import { FAULT_ERRORS, matchError } from "../../../sim/actions/requestFaultActions.ts";
-import { ACTIONS } from "../../../sim/actions/actions.ts";
+import { FAULT_ERRORS, matchError } from "../../../actions/requestFaultActions.ts";
+import { ACTIONS } from "../../../actions/actions.ts";
 import { FAULT_APIS, FAULT_EFFECTS } from "../../../sim/index.ts";
 import type {
   FaultEffect,

@@ -11,7 +11,7 @@ import type { ClusterMetadata, PartitionKey, TopicMetadata } from "../../../meta
 import { isObserver, majorityOf, votersOf } from "../../../metadata/majority.ts";
 import { minIsrOf } from "../../../metadata/minIsr.ts";
 import type { World } from "../../../sim/index.ts";
-import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../machines/node/mostUpToDateBroker.ts";
 import { Failure, NotYet } from "../../client/errors.ts";
 import type { Target, Topic } from "../../client/request.ts";
 import { suggest } from "../../terminal/suggest.ts";

@@ -4,8 +4,8 @@ import { configFields } from "../../../broker/console/topicConfig.ts";
 import { readTopicConfig } from "../../../broker/controller/topicConfigs.ts";
 import { isTopicName, OTHER_OPTIONS, TOPIC_OPTIONS } from "../../../metadata/index.ts";
 import type { OptionValue } from "../../../metadata/index.ts";
-import type { ActionOf } from "../../../sim/actions/actions.ts";
-import { clientActions } from "../../../sim/actions/clientActions.ts";
+import type { ActionOf } from "../../../actions/actions.ts";
+import { clientActions } from "../../../actions/clientActions.ts";
 import { checkFields, isObject, show } from "../../arguments.ts";
 import { suggest } from "../../terminal/suggest.ts";
 

@@ -2,7 +2,7 @@ import { recordRules } from "../../../broker/apis/partitions/producedBatch.ts";
 import { otherOptionOf } from "../../../broker/topicDefaults.ts";
 import type { TopicMetadata } from "../../../metadata/index.ts";
 import type { World } from "../../../sim/index.ts";
-import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../machines/node/mostUpToDateBroker.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import { Failure, isRejectedWith } from "../../client/errors.ts";
 import { MESSAGE_BYTES_MAX, oversizedBytes, Producer } from "../../client/producer.ts";

@@ -1,7 +1,7 @@
 import { topicCleaning } from "../../../broker/cleaning/topicCleaning.ts";
 import { isInternalTopic } from "../../../metadata/index.ts";
 import type { World } from "../../../sim/index.ts";
-import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../machines/node/mostUpToDateBroker.ts";
 import type { ClusterContext } from "../context.ts";
 import { findDeadMembers } from "./deadMembers.ts";
 import type { DeadMember } from "./deadMembers.ts";

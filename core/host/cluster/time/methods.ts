@@ -1,6 +1,6 @@
 import { integer } from "../../../base/field.ts";
-import { coordinatorsOf, membersNamed } from "../../../sim/actions/groupActions.ts";
-import { WALL_CLOCK_MAX_MS } from "../../../sim/options/runOptions.ts";
+import { coordinatorsOf, membersNamed } from "../../../actions/groupActions.ts";
+import { WALL_CLOCK_MAX_MS } from "../../../machines/options/runOptions.ts";
 import { checkFields, checkValue, STRING, TIMEOUT_MS } from "../../arguments.ts";
 import type { ClusterContext, WaitOptions } from "../context.ts";
 import { advanceTime } from "./advanceTime.ts";

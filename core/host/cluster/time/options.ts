@@ -2,8 +2,8 @@ import {
   SESSION_TIMEOUT_MAX_MS,
   SESSION_TIMEOUT_MIN_MS,
 } from "../../../broker/groups/groupTimeouts.ts";
-import { RUN_OPTIONS } from "../../../sim/options/runOptions.ts";
-import type { RunOptions } from "../../../sim/options/runOptions.ts";
+import { RUN_OPTIONS } from "../../../machines/options/runOptions.ts";
+import type { RunOptions } from "../../../machines/options/runOptions.ts";
 import { checkFields } from "../../arguments.ts";
 
 /** The group coordinator's timeouts. Shorten them so that a test need not wait for a rebalance. */

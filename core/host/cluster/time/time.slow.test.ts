@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
 import type { ConsumerConfig, Message } from "kafkajs";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { coordinatorsOf } from "../../../sim/actions/groupActions.ts";
+import { coordinatorsOf } from "../../../actions/groupActions.ts";
 import type { World } from "../../../sim/index.ts";
 import { startCluster } from "../../cluster.ts";
 import type { Cluster, ClusterOptions } from "../../cluster.ts";

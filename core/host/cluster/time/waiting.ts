@@ -1,6 +1,6 @@
 import type { World } from "../../../sim/index.ts";
 import { electableOf } from "../../../metadata/eligible.ts";
-import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../machines/node/mostUpToDateBroker.ts";
 import type { ClusterContext } from "../context.ts";
 
 /** Allows for a busy event loop, during which simulated time does not advance. */

@@ -3,7 +3,7 @@ import type { NodeRun } from "../../../raftCheck/nodeRun.ts";
 import { ProgramWorld } from "../../../raftCheck/programWorld.ts";
 import { functionProgram } from "../../../raftCheck/protocol.ts";
 import { recordFailure } from "../../../raftCheck/recordFailure.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../../sim/options/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../../machines/options/runOptions.ts";
 import { courseNotes } from "./notes.ts";
 
 /** A run that allows delays, and in which every node starts as the leader. */

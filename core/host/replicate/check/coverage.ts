@@ -1,7 +1,7 @@
 import { equalBytes } from "../../../base/bytes.ts";
 import { formatList } from "../../../base/format.ts";
-import type { Replica } from "../../../replicate/sim/replica.ts";
-import type { Mistake, Replicas, View } from "../../../replicate/sim/replicas.ts";
+import type { Replica } from "../../../replicateCheck/replica.ts";
+import type { Mistake, Replicas, View } from "../../../replicateCheck/replicas.ts";
 import { CODEC } from "../codec.ts";
 import { describeWitnesses, show } from "./describeFailure.ts";
 import { fieldsOf, inspectFields, pathOf } from "./fields.ts";

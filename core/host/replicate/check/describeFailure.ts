@@ -3,9 +3,9 @@ import { formatList, nodeName, nodeNames } from "../../../base/format.ts";
 import { NO_INDEX } from "../../../base/ids.ts";
 import type { Call, SimAction } from "../../../explore/faults/simWorld.ts";
 import type { Verdict } from "../../../explore/verdict.ts";
-import type { MemberCall, MemberWorld } from "../../../replicate/sim/memberWorld.ts";
-import type { Envelope, Mistake, Witness } from "../../../replicate/sim/replicas.ts";
-import { MACHINE_RUNS } from "../../../replicate/sim/rules.ts";
+import type { MemberCall, MemberWorld } from "../../../replicateCheck/memberWorld.ts";
+import type { Envelope, Mistake, Witness } from "../../../replicateCheck/replicas.ts";
+import { MACHINE_RUNS } from "../../../replicateCheck/rules.ts";
 import type { UserWorkload } from "./userWorkload.ts";
 
 const COMMANDS_SHOWN = 40;

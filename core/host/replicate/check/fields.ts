@@ -1,8 +1,8 @@
 /** Looks at a machine itself, for the state that neither its results nor its snapshots show. */
 import { stepOf } from "../../../replicate/codec.ts";
-import { differenceOf } from "../../../replicate/sim/difference.ts";
-import type { Difference } from "../../../replicate/sim/difference.ts";
-import { objectsIn } from "../../../replicate/sim/parts.ts";
+import { differenceOf } from "../../../replicateCheck/difference.ts";
+import type { Difference } from "../../../replicateCheck/difference.ts";
+import { objectsIn } from "../../../replicateCheck/parts.ts";
 import { hidesData } from "../codec/classes.ts";
 import { isTimer } from "./surroundings.ts";
 

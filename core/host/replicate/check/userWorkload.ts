@@ -1,6 +1,6 @@
 import type { Codec } from "../../../replicate/codec.ts";
 import type { StateMachine } from "../../../replicate/replicatedState.ts";
-import type { Workload } from "../../../replicate/sim/workload.ts";
+import type { Workload } from "../../../replicateCheck/workload.ts";
 import { splitChance } from "../../../base/chance.ts";
 import type { Chance } from "../../../base/chance.ts";
 import { CODEC } from "../codec.ts";

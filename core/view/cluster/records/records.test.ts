@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createWorld } from "../../../sim/world/world.ts";
+import { createWorld } from "../../../world/world.ts";
 import { scriptedRun } from "../../../scenario/scriptedRun.ts";
 import type { LookedAt, WorldView } from "../../model/world.ts";
 import { Projector } from "../../project.ts";

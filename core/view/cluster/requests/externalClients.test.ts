@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { decodeOwnedPartitions, encodeSubscription } from "../../../clients/consumerProtocol.ts";
-import { createWorld } from "../../../sim/world/world.ts";
+import { createWorld } from "../../../world/world.ts";
 import { ScriptedRun } from "../../../report/testing/scriptedRun.ts";
 import type { ExternalClientsView } from "../../model/clients.ts";
 import { Projector } from "../../project.ts";

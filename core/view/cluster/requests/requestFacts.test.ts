@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { encodeBase64 } from "../../../base/base64.ts";
 import { offset } from "../../../base/index.ts";
-import { createWorld } from "../../../sim/world/world.ts";
-import { threeBrokers } from "../../../sim/run/scenario.ts";
+import { createWorld } from "../../../world/world.ts";
+import { threeBrokers } from "../../../run/scenario.ts";
 import { encodeRecordBatch, encodeRequest } from "../../../wire/index.ts";
 import type { ClientRequest } from "../../../wire/index.ts";
 import type { FlightView } from "../../model/network.ts";

@@ -1,6 +1,6 @@
-import { actionDescription } from "../../../sim/actions/actions.ts";
-import type { ActionDescription } from "../../../sim/actions/actions.ts";
-import type { SimulationEvent } from "../../../sim/world/worldEvent.ts";
+import { actionDescription } from "../../../actions/actions.ts";
+import type { ActionDescription } from "../../../actions/actions.ts";
+import type { SimulationEvent } from "../../../world/worldEvent.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { flightView } from "../../cluster/flightView.ts";
 import { flightLabel } from "../flightLabel.ts";

@@ -3,7 +3,7 @@ import { backPressureEventView } from "./backPressureEventView.ts";
 import { cleaningEventView } from "./cleaningEventView.ts";
 import type { BrokerEvent } from "../../../broker/event.ts";
 import type { RequestRecord } from "../../../clients/history.ts";
-import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../../world/worldEvent.ts";
 import { diskEventView } from "./diskEventView.ts";
 import type { EventDraft } from "./eventDraft.ts";
 import { groupEventView } from "./groupEventView.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { index, nodeId, term } from "../../../base/index.ts";
 import type { BrokerEvent } from "../../../broker/index.ts";
-import { DISK_FAULTS } from "../../../sim/disk/diskFaults.ts";
+import { DISK_FAULTS } from "../../../machines/disk/diskFaults.ts";
 import type { ActionBody, SimulationEvent } from "../../../sim/index.ts";
 import { segmentFileName } from "../../../wal/index.ts";
 import { applied, role, EventDescriber } from "../../testing/eventDescriber.ts";

@@ -1,5 +1,5 @@
-import type { Action } from "../../../sim/actions/actions.ts";
-import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { Action } from "../../../actions/actions.ts";
+import type { WorldEvent } from "../../../world/worldEvent.ts";
 import type { EventView } from "../../model/event.ts";
 import type { EventDraft } from "./eventDraft.ts";
 

@@ -1,5 +1,5 @@
 import type { BrokerEvent } from "../../../broker/event.ts";
-import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../../world/worldEvent.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 import { eventSubject } from "./eventSubject.ts";

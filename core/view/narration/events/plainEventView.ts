@@ -1,5 +1,5 @@
 import type { RequestRecord } from "../../../clients/history.ts";
-import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../../world/worldEvent.ts";
 import { errorName } from "../../../wire/index.ts";
 import { requestOf } from "../../cluster/requests/lastRequests.ts";
 import { nodeNoun, requestNoun, say } from "../richText.ts";

@@ -20,7 +20,7 @@ import type { Noun } from "../richText.ts";
 import type { EventContext, NodeContext } from "../../cluster/eventContext.ts";
 import type { RichText } from "../../model/text.ts";
 import type { MetadataRead, ReadFailure } from "../../../broker/consensus/metadataRead.ts";
-import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../../world/worldEvent.ts";
 
 type RoleChanged = Extract<BrokerEvent, { kind: "roleChanged" }>;
 

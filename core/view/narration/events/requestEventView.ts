@@ -1,6 +1,6 @@
 import { errorName } from "../../../wire/index.ts";
 import type { RequestOutcome, RequestRecord } from "../../../clients/history.ts";
-import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../../world/worldEvent.ts";
 import { errorReason } from "../errorReason.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";

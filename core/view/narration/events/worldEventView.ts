@@ -1,4 +1,4 @@
-import type { SimulationEvent, WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { SimulationEvent, WorldEvent } from "../../../world/worldEvent.ts";
 import { messageNoun } from "../../cluster/flightView.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";

@@ -1,6 +1,6 @@
 import type { MetadataCommand } from "../../../metadata/command.ts";
-import type { Action } from "../../../sim/actions/actions.ts";
-import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { Action } from "../../../actions/actions.ts";
+import type { WorldEvent } from "../../../world/worldEvent.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { isInternal } from "../../cluster/partitionView.ts";
 import type { EventView } from "../../model/event.ts";

@@ -1,4 +1,4 @@
-import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../../world/worldEvent.ts";
 import { clientName, USER_CLIENT } from "../../cluster/eventContext.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { RecordReader } from "../../cluster/recordReader.ts";

@@ -1,5 +1,5 @@
 import { groupBy } from "../../../base/groupBy.ts";
-import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
+import type { WorldEvent } from "../../../world/worldEvent.ts";
 import type { EventView } from "../../model/event.ts";
 import { say } from "../richText.ts";
 import type { Fold } from "./folds.ts";

@@ -1,4 +1,4 @@
-import type { Action } from "../../../sim/actions/actions.ts";
+import type { Action } from "../../../actions/actions.ts";
 import type { SentenceView } from "../../model/event.ts";
 import type { RaftView } from "../../model/raft.ts";
 import type { RequestView } from "../../model/request.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { NO_DISK_FAULTS } from "../../../sim/disk/diskFaults.ts";
+import { NO_DISK_FAULTS } from "../../../machines/disk/diskFaults.ts";
 import { plainText } from "../richText.ts";
 import type { Scene } from "./sentence.ts";
 import { stateSentence } from "./stateSentence.ts";

@@ -1,5 +1,5 @@
 import { capitalize } from "../../../base/richText.ts";
-import type { Action } from "../../../sim/actions/actions.ts";
+import type { Action } from "../../../actions/actions.ts";
 import {
   atBreakpoint,
   heldMessage,

@@ -2,8 +2,8 @@
 import { checkHistory, logsOf } from "../../../../core/invariants/historyCheck.ts";
 import type { Profile } from "../../../../core/explore/director.ts";
 import type { Actor } from "../../../../core/explore/faults/actor.ts";
-import type { World } from "../../../../core/sim/world/world.ts";
-import type { WorldEvent } from "../../../../core/sim/world/worldEvent.ts";
+import type { World } from "../../../../core/world/world.ts";
+import type { WorldEvent } from "../../../../core/world/worldEvent.ts";
 import { ErrorCode } from "../../../../core/wire/errorCode.ts";
 import { downNode, unhealthyCluster } from "./finalChecks.ts";
 import { metadataOf } from "./script.ts";

@@ -1,14 +1,14 @@
 /** The moves that a long run adds to the shared ones, because it must end faults and stay recoverable. */
 import type { NodeId } from "../../../../core/base/ids.ts";
 import type { DiskOperation } from "../../../../core/wal/disk.ts";
-import type { ActionBody } from "../../../../core/sim/actions/actions.ts";
-import { DISK_FAULTS, DISK_FAULT_TABLE } from "../../../../core/sim/disk/diskFaults.ts";
-import type { DiskFault } from "../../../../core/sim/disk/diskFaults.ts";
+import type { ActionBody } from "../../../../core/actions/actions.ts";
+import { DISK_FAULTS, DISK_FAULT_TABLE } from "../../../../core/machines/disk/diskFaults.ts";
+import type { DiskFault } from "../../../../core/machines/disk/diskFaults.ts";
 import type { Actor, Move } from "../../../../core/explore/faults/actor.ts";
 import { anyFlight, disturb, flipBit } from "../../../../core/explore/faults/moves.ts";
 import { remediesOf } from "../../../../core/explore/faults/remedies.ts";
 import type { Remedy } from "../../../../core/explore/faults/remedies.ts";
-import { mostUpToDateBroker } from "../../../../core/sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../../core/machines/node/mostUpToDateBroker.ts";
 import { inject, metadataOf, waitForEvent } from "./script.ts";
 import type { Moves } from "./script.ts";
 

@@ -4,10 +4,10 @@ import { partitionKey } from "../../../../core/metadata/clusterMetadata.ts";
 import type { PartitionMetadata } from "../../../../core/metadata/clusterMetadata.ts";
 import { policyOf } from "../../../../core/invariants/partition/topicPolicy.ts";
 import { isMissing } from "../../../../core/clients/records.ts";
-import { mostUpToDateBroker } from "../../../../core/sim/node/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../../core/machines/node/mostUpToDateBroker.ts";
 import { CommittedData } from "../../../../core/invariants/committedData.ts";
 import { storedBatches } from "./storedBatches.ts";
-import type { World } from "../../../../core/sim/world/world.ts";
+import type { World } from "../../../../core/world/world.ts";
 
 /** An in-sync replica with all of its records, including those that are only on disk. */
 interface Replica {

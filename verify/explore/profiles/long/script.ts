@@ -8,8 +8,8 @@ import type { ReplicationMode } from "../../../../core/metadata/topicOptions.ts"
 import type { Profile } from "../../../../core/explore/director.ts";
 import { isLeader } from "../../../../core/explore/faults/actor.ts";
 import type { Actor, Move } from "../../../../core/explore/faults/actor.ts";
-import { mostUpToDateBroker } from "../../../../core/sim/node/mostUpToDateBroker.ts";
-import type { Process } from "../../../../core/sim/node/process.ts";
+import { mostUpToDateBroker } from "../../../../core/machines/node/mostUpToDateBroker.ts";
+import type { Process } from "../../../../core/machines/node/process.ts";
 import { weighted } from "../../../../core/base/chance.ts";
 import type { Weights } from "../../../../core/base/chance.ts";
 

@@ -6,8 +6,8 @@ import { SegmentReader } from "../../../../core/broker/segments/segmentReader.ts
 import { decodeCompressedBatch } from "../../../../core/wire/codecs.ts";
 import { splitBatches } from "../../../../core/wire/index.ts";
 import type { RecordBatch } from "../../../../core/wire/index.ts";
-import type { DiskProbe } from "../../../../core/sim/disk/diskFaults.ts";
-import { mostUpToDateBroker } from "../../../../core/sim/node/mostUpToDateBroker.ts";
+import type { DiskProbe } from "../../../../core/machines/disk/diskFaults.ts";
+import { mostUpToDateBroker } from "../../../../core/machines/node/mostUpToDateBroker.ts";
 import { waitForEvent } from "./script.ts";
 
 const READ_BYTES_MAX = 1_000_000;

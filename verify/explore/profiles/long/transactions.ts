@@ -6,8 +6,8 @@ import { differingReplicas, findLostAcknowledgedRecord } from "./keptRecords.ts"
 import { storedBatches } from "./storedBatches.ts";
 import { SESSION_TIMING } from "../../../../core/explore/profiles/partitionMoves.ts";
 import * as moves from "../../../../core/explore/faults/moves.ts";
-import { messageType } from "../../../../core/sim/network/messageSelector.ts";
-import type { Flight } from "../../../../core/sim/network/network.ts";
+import { messageType } from "../../../../core/machines/network/messageSelector.ts";
+import type { Flight } from "../../../../core/machines/network/network.ts";
 import * as faults from "./faults.ts";
 import { downNode, laggingClient } from "./finalChecks.ts";
 import { checkClients, CLEANING, cleaningConfigs } from "./clients.ts";

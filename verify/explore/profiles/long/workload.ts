@@ -1,7 +1,7 @@
 /** The requests of long runs. */
 import type { ReplicationMode } from "../../../../core/metadata/topicOptions.ts";
 import type { Actor, Move } from "../../../../core/explore/faults/actor.ts";
-import { rackNames } from "../../../../core/sim/options/racks.ts";
+import { rackNames } from "../../../../core/machines/options/racks.ts";
 import { anyPartition, metadataOf, nextNumber } from "./script.ts";
 import type { Modes } from "./script.ts";
 

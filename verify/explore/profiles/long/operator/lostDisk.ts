@@ -1,6 +1,6 @@
 import type { Actor } from "../../../../../core/explore/faults/actor.ts";
 import type { NodeId } from "../../../../../core/base/ids.ts";
-import type { Process } from "../../../../../core/sim/node/process.ts";
+import type { Process } from "../../../../../core/machines/node/process.ts";
 import { notRecovered } from "./recovery.ts";
 import { until } from "../script.ts";
 import type { Episode } from "../script.ts";

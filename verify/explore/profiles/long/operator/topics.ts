@@ -3,7 +3,7 @@ import { NO_NODE } from "../../../../../core/base/ids.ts";
 import { partitionKey } from "../../../../../core/metadata/clusterMetadata.ts";
 import type { PartitionMetadata } from "../../../../../core/metadata/clusterMetadata.ts";
 import { ConfigOperation, ConfigResourceType } from "../../../../../core/wire/index.ts";
-import { HEALTHY_LINK } from "../../../../../core/sim/network/linkFaults.ts";
+import { HEALTHY_LINK } from "../../../../../core/machines/network/linkFaults.ts";
 import type { ReplicationMode } from "../../../../../core/metadata/topicOptions.ts";
 import { briefly } from "./faults.ts";
 import { request } from "./records.ts";

@@ -1,0 +1,67 @@
+import type { BrokerConfig } from "../broker/config.ts";
+import type { RaftDecision } from "../raft/trace.ts";
+import type { SocketAnswer } from "../clients/clientSide.ts";
+import type { Cut, LinkFault, NetworkSettings } from "../machines/network/linkFaults.ts";
+import type { Process } from "../machines/node/process.ts";
+import type { RunOptions } from "../machines/options/runOptions.ts";
+import type { Codecs } from "../run/brokerSettings.ts";
+import type { Recording } from "../run/run.ts";
+import type { CauseLog } from "./causeLog.ts";
+import type { WorldEvent } from "./worldEvent.ts";
+
+/** The members of a `World` that `WorldHooks.onStep` may read. */
+export interface SteppedWorld {
+  readonly nowUs: number;
+  readonly options: RunOptions;
+  /** Sorted by node ID. */
+  readonly processes: readonly Process[];
+  readonly cuts: readonly Cut[];
+  readonly links: readonly LinkFault[];
+  readonly network: NetworkSettings;
+}
+
+/** Selects what a world reports and keeps. Pass it to `createWorld` or `replay`. */
+export interface WorldHooks {
+  /** Receives every event as it happens. Without this or `causes`, brokers emit no events. */
+  readonly onEvent?: (event: WorldEvent) => void;
+  /** Called after the events of each timestamp, and after each action. */
+  readonly onStep?: (world: SteppedWorld) => void;
+  /** Records what caused each event and message. Use a new log for each world. */
+  readonly causes?: CauseLog;
+  /** The partition, such as "orders-0", whose Raft group also emits events. Pass it to `Projector.follow` too. */
+  readonly followedGroup?: string | null;
+  /** Called after any Raft group has handled a message, with all that it decided. */
+  readonly onDecisions?: (decisions: readonly RaftDecision[]) => void;
+  /** Whether finished messages and writes are kept for two seconds. Default true. */
+  readonly keepRecent?: boolean;
+  /** Whether `World.history` keeps all operations of the clients, or only the recent ones. Default true. */
+  readonly keepHistory?: boolean;
+  /** External storage for the actions taken. `World.run` then rebuilds its list from this. */
+  readonly recording?: Recording;
+  /** Whether invariants are checked after every step. Default true. */
+  readonly checkers?: boolean;
+  /** Whether a known anomaly ends the run if its producer asked for KIP-890's protocol. Default false. */
+  readonly haltsAtAnomaly?: boolean;
+  /** Receives the frames and disconnects that brokers send to external clients. Must not call `act`. */
+  readonly onSocketAnswer?: (answer: SocketAnswer) => void;
+  /** Decodes the frames of external clients. The default is portable, but slower than Node's. */
+  readonly decodeBase64?: (text: string) => Uint8Array;
+  /** Replaces the brokers' compression codecs. Default: those of `@chronik/core/wire/codecs`. */
+  readonly codecs?: Codecs;
+}
+
+/** The broker settings that the hooks imply. */
+export function observingConfig({
+  followedGroup,
+  causes,
+  onDecisions,
+}: WorldHooks): Partial<BrokerConfig> {
+  const decided = (decisions: readonly RaftDecision[]): void => {
+    causes?.decided(decisions);
+    onDecisions?.(decisions);
+  };
+  return {
+    ...(followedGroup != null && { followedGroup }),
+    ...((causes ?? onDecisions) && { onDecisions: decided }),
+  };
+}
