@@ -6,7 +6,7 @@ import type { ConfState, Ready } from "../raft/index.ts";
 import { Call } from "./call.ts";
 import type { ReplicationError } from "./call.ts";
 import { ABSENCE_ELECTION_TIMEOUTS, Calls } from "./calls.ts";
-import { EXPIRY_ELECTION_TIMEOUTS, RESULT_BYTES_KEPT } from "./chores.ts";
+import { EXPIRY_ELECTION_TIMEOUTS, RESULT_BYTES_KEPT } from "./maintenance.ts";
 import { CLUSTER_VERSION } from "./cluster.ts";
 import { COMMAND } from "./codec.ts";
 import { Member } from "./member.ts";

@@ -14,7 +14,7 @@ import type {
 import { isConfChange } from "../raft/message.ts";
 import { ReplicationError } from "./call.ts";
 import type { Failure } from "./call.ts";
-import { doChores } from "./chores.ts";
+import { proposeMaintenance } from "./maintenance.ts";
 import { DICTIONARY_CLUSTER_VERSION } from "./cluster.ts";
 import { Compaction } from "./compaction.ts";
 import type { CompactionConfig } from "./compaction.ts";
@@ -181,7 +181,7 @@ export class Member {
     this.#compaction.tick();
     if (this.#removal.tick(roster)) this.#notify("probe");
     this.#noticeLeader();
-    if (++this.#ticks % electionTicks === 0) doChores(this);
+    if (++this.#ticks % electionTicks === 0) proposeMaintenance(this);
     // A follower on which no call waits can learn of commits from the next append or heartbeat.
     node.setSkipBroadcastCommit(this.#ticks > this.#forwardedTick + electionTicks);
     if (node.role === "leader") reconcile(node, roster.seats, this.peers.recentCommit);
@@ -253,7 +253,7 @@ export class Member {
     if (term === before.term && lead === before.lead) return;
     this.#known = { term, lead, sinceTick: this.#ticks };
     // This puts the cluster's ID before its first command.
-    doChores(this);
+    proposeMaintenance(this);
     this.proposals.leaderChanged();
     this.reads.retry();
     if (lead !== before.lead) this.#io.leaderChanged(lead);

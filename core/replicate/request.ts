@@ -5,7 +5,7 @@ import { newerRelease } from "./cluster.ts";
 
 /**
  * A kind is stored as its position. "add" and "remove" carry an address, and so does "keep", which is an "add" that
- * also cancels a waiting removal. "upgrade" and "release" are chores. The last three need cluster version 2.
+ * also cancels a waiting removal. "upgrade" and "release" are maintenance. The last three need cluster version 2.
  */
 const KINDS = ["command", "add", "remove", "keep", "upgrade", "release"] as const;
 

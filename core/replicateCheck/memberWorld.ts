@@ -61,7 +61,7 @@ export class MemberWorld extends NodeWorld<MemberCall> implements Surroundings {
   }
 
   get isSettled(): boolean {
-    return this.#debt() === null;
+    return this.#goal() === null;
   }
 
   /** The roster of the running member that is furthest ahead. */
@@ -165,8 +165,8 @@ export class MemberWorld extends NodeWorld<MemberCall> implements Surroundings {
       super.apply({ kind: "releaseMessage", message: id });
     this.#isFinishing = true;
     this.startTimer(RECOVERY_ELECTION_TIMEOUTS * electionUs(this.options), () => {
-      const debt = this.#debt();
-      if (debt !== null) this.report(CALLS_FINISH, debt, {});
+      const goal = this.#goal();
+      if (goal !== null) this.report(CALLS_FINISH, goal, {});
     });
     return true;
   }
@@ -178,7 +178,7 @@ export class MemberWorld extends NodeWorld<MemberCall> implements Surroundings {
   }
 
   /** The progress that the cluster still owes, or null. */
-  #debt(): string | null {
+  #goal(): string | null {
     const open = [...this.clients.open.values()].find(({ node }) => !this.#isStranded(node));
     if (open !== undefined) return `${open.node.address}'s "${open.text}" has not finished.`;
     const seats = this.roster?.seats ?? [];

@@ -166,7 +166,7 @@ export class BaseWorld {
         this.#network,
         this.#history,
         () =>
-          brokerRules.transactions?.debts(run.options.transactionAbortIntervalMs ?? 10_000) ?? [],
+          brokerRules.transactions?.goals(run.options.transactionAbortIntervalMs ?? 10_000) ?? [],
       );
     }
     for (const process of this.#nodes.processes) this.#nodes.start(process);
@@ -206,8 +206,13 @@ export class BaseWorld {
    */
   get isSettled(): boolean {
     const world = this.#actionWorld;
-    const { Debts, toleratedCoreOf } = required(this.#extensions, "only a World knows its debts");
-    return this.#progress?.isSettled ?? new Debts(toleratedCoreOf(world), world).all.length === 0;
+    const { PendingGoals, toleratedCoreOf } = required(
+      this.#extensions,
+      "only a World knows its goals",
+    );
+    return (
+      this.#progress?.isSettled ?? new PendingGoals(toleratedCoreOf(world), world).all.length === 0
+    );
   }
 
   /**

@@ -4,7 +4,7 @@ import type { FurtherCheckers } from "../invariants/checkers.ts";
 import { CoordinatorState } from "../invariants/coordinatorState.ts";
 import { coreOf, toleratedCoreOf } from "../invariants/progress/core.ts";
 import { Cost } from "../invariants/progress/cost.ts";
-import { Debts } from "../invariants/progress/debts.ts";
+import { PendingGoals } from "../invariants/progress/pendingGoals.ts";
 import { Progress } from "../invariants/progress/progress.ts";
 import { ProtocolRules } from "../invariants/protocol/protocolRules.ts";
 
@@ -13,7 +13,7 @@ export const EXTENSIONS = {
   Broker,
   CoordinatorState,
   Cost,
-  Debts,
+  PendingGoals,
   Progress,
   ProtocolRules,
   ReplicationRules,

@@ -54,7 +54,7 @@ export class LibraryWorld extends NodeWorld<LibraryCall> implements Group {
   }
 
   get isSettled(): boolean {
-    return this.#liveness.debt() === null;
+    return this.#liveness.goal() === null;
   }
 
   /** A node that has been removed is stopped instead of restarted. */

@@ -17,7 +17,7 @@ import type { Group, Incarnation } from "./incarnation.ts";
 import type { LibraryOptions } from "./options.ts";
 
 /** Progress that the group owes. */
-interface Debt {
+interface PendingGoal {
   readonly rule: Rule;
   readonly text: string;
   readonly nodes: readonly NodeId[];
@@ -32,10 +32,10 @@ const AFTERMATH_TIMEOUTS = 5;
 export class Liveness {
   readonly #world: Group;
   readonly #isTimely: boolean;
-  /** The election timeouts since the last action, since the last change of state, and without a debt. */
+  /** The election timeouts since the last action, since the last change of state, and without a goal. */
   #sinceAction = 0;
   #sinceChange = 0;
-  #sinceDebt = 0;
+  #sincePendingGoal = 0;
   #state = 0;
   /** Whether the last action was a read that a settled group must serve. */
   #owesRead = false;
@@ -53,35 +53,35 @@ export class Liveness {
 
   acted(action: ActionBody | LibraryCall): void {
     const isRead = action.kind === "call" && action.method === "readIndex";
-    this.#owesRead = isRead && this.#sinceDebt > 0;
-    this.#sinceAction = this.#sinceChange = this.#sinceDebt = 0;
+    this.#owesRead = isRead && this.#sincePendingGoal > 0;
+    this.#sinceAction = this.#sinceChange = this.#sincePendingGoal = 0;
   }
 
-  debt(): Debt | null {
+  goal(): PendingGoal | null {
     const core = this.#core();
     const [leader] = core
       .filter(({ raft }) => raft.role === "leader")
       .sort((a, b) => b.raft.term - a.raft.term);
-    if (leader !== undefined) return this.#leaderDebt(leader, core);
+    if (leader !== undefined) return this.#leaderPendingGoal(leader, core);
     if (!canElect(core, this.#world)) return null;
     return { rule: LEADER_ELECTED, text: "A connected majority has had no leader", nodes: [] };
   }
 
   #check(): void {
     const world = this.#world;
-    const debt = this.debt();
+    const goal = this.goal();
     const state = stateOf(world);
     this.#sinceChange = state === this.#state ? this.#sinceChange + 1 : 0;
     this.#sinceAction++;
     this.#state = state;
-    if (this.#sinceDebt > AFTERMATH_TIMEOUTS && this.#sinceChange === 0 && this.#isWhole())
+    if (this.#sincePendingGoal > AFTERMATH_TIMEOUTS && this.#sinceChange === 0 && this.#isWhole())
       world.report(NO_NEEDLESS_WORK, "A settled group changed its state without a cause.", {});
-    this.#sinceDebt = debt === null && this.#isWhole() ? this.#sinceDebt + 1 : 0;
-    if (debt === null || (this.#sinceChange < DEADLINE.change && this.#sinceAction < DEADLINE.all))
+    this.#sincePendingGoal = goal === null && this.#isWhole() ? this.#sincePendingGoal + 1 : 0;
+    if (goal === null || (this.#sinceChange < DEADLINE.change && this.#sinceAction < DEADLINE.all))
       return;
     const us = this.#sinceAction * world.options.electionTicks * world.options.tickUs;
-    const text = `${debt.text}, ${formatSeconds(us)} after the last action.`;
-    world.report(debt.rule, text, { nodes: debt.nodes });
+    const text = `${goal.text}, ${formatSeconds(us)} after the last action.`;
+    world.report(goal.rule, text, { nodes: goal.nodes });
   }
 
   /** Whether every member follows one leader, so that no change may occur without an action. */
@@ -115,7 +115,7 @@ export class Liveness {
     return isQuorum(config, isIn(core)) ? core : [];
   }
 
-  #leaderDebt(leader: Incarnation, core: readonly Incarnation[]): Debt | null {
+  #leaderPendingGoal(leader: Incarnation, core: readonly Incarnation[]): PendingGoal | null {
     const { raft, settings, member, flow } = leader;
     const { confState } = member;
     // A node that waits for a snapshot acknowledges nothing, and the snapshot may need its acknowledgment.
@@ -131,7 +131,7 @@ export class Liveness {
     const isReached = isIn(followers);
     if (settings.groupCommit ? !voters.every(isReached) : !isQuorum(confState, isReached))
       return null;
-    const owes = (rule: Rule, { id }: { id: NodeId }, text: string): Debt => {
+    const owes = (rule: Rule, { id }: { id: NodeId }, text: string): PendingGoal => {
       return { rule, text: `${nodeName(id)} ${text}`, nodes: [id] };
     };
     for (const { raft: each, requests } of followers) {

@@ -13,7 +13,7 @@ import { DiskMarks } from "../../broker/identity/diskMarks.ts";
 import { Roster } from "../../replicate/roster.ts";
 import { confStateOf } from "../../raft/index.ts";
 import { message } from "../../raft/message.ts";
-import { Acquaintances } from "./acquaintances.ts";
+import { PeerAdmission } from "./peerAdmission.ts";
 import { CODEC } from "./codec.ts";
 import { readIdentity, writeIdentity } from "./identity.ts";
 import { decodePacket, encodePacket, failureIn, RELEASE, releaseProblem } from "./protocol.ts";
@@ -128,7 +128,7 @@ test("member.json 2", () => {
 test("protocol 2: the handshake, the notices and a message", () => {
   const marks = new DiskMarks([], { node: IDENTITY.id, generation: 0, lastSequence: 5 }, 7);
   const opened = { identity: IDENTITY, files: { marks } } as never;
-  const { introduction } = new Acquaintances("", opened, () => Roster.of(["a:1", "b:1"]));
+  const { introduction } = new PeerAdmission("", opened, () => Roster.of(["a:1", "b:1"]));
   expect(JSON.stringify(introduction)).toMatchInlineSnapshot(
     `"{"version":2,"oldestVersion":2,"clusterVersion":4,"address":"b:1","identity":{"id":2,"address":"b:1","founders":["a:1"],"cluster":{"id":"C","version":2},"start":9,"disks":{"1":"A","2":"B"},"contact":"a:1","formerDisks":["F"]},"isStarting":true,"members":[1,2],"voters":[1,2],"marks":[{"node":2,"generation":0,"sequence":5,"starts":[{"id":7,"afterSequence":5}]}],"roster":{"seats":[{"id":1,"address":"a:1","role":"voter","isLeaving":false,"since":0},{"id":2,"address":"b:1","role":"voter","isLeaving":false,"since":0}],"nextId":3}}"`,
   );

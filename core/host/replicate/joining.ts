@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeId } from "../../base/ids.ts";
 import { messageOf, ReplicationError } from "../../replicate/call.ts";
 import type { Failure } from "../../replicate/call.ts";
-import { keepsMajority } from "./acquaintances.ts";
-import type { Acquaintances } from "./acquaintances.ts";
+import { keepsMajority } from "./peerAdmission.ts";
+import type { PeerAdmission } from "./peerAdmission.ts";
 import type { Connections } from "./connections.ts";
 import { lostDisk } from "./identity.ts";
 import type { Settings } from "./options.ts";
@@ -48,16 +48,16 @@ export async function joinThrough(
 export async function admit(
   address: string,
   release: Release,
-  acquaintances: Acquaintances,
+  admission: PeerAdmission,
   add: () => Promise<NodeId>,
 ): Promise<Admission | Refusal> {
-  const problem = acquaintances.versionProblem(release);
+  const problem = admission.versionProblem(release);
   if (problem !== null) return refusal("INCOMPATIBLE_RELEASE", problem);
   try {
     const id = await add();
-    const { identity, voters } = acquaintances.introduction;
+    const { identity, voters } = admission.introduction;
     const finding = `${address} is already a member, with another directory.`;
-    if (acquaintances.knowsDiskOf(id)) throw lostDisk(finding, address, keepsMajority(voters, id));
+    if (admission.knowsDiskOf(id)) throw lostDisk(finding, address, keepsMajority(voters, id));
     return { id, founders: identity.founders, cluster: identity.cluster };
   } catch (error) {
     const { code, message } = error as Failure;

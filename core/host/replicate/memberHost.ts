@@ -14,7 +14,7 @@ import { TIMER_MAX_MS } from "../arguments.ts";
 import { WATCH_INTERVAL_MS } from "../storage/disk/directoryWatch.ts";
 import { newDiskId } from "../storage/disk/identity.ts";
 import { abortWith } from "./abortable.ts";
-import { Acquaintances } from "./acquaintances.ts";
+import { PeerAdmission } from "./peerAdmission.ts";
 import { Callbacks } from "./callbacks.ts";
 import { CODEC } from "./codec.ts";
 import type { Connections } from "./connections.ts";
@@ -43,7 +43,7 @@ export class MemberHost {
   readonly #member: Member;
   readonly #calls: Calls;
   readonly #transport: Transport;
-  readonly #acquaintances: Acquaintances;
+  readonly #admission: PeerAdmission;
   readonly #callbacks: Callbacks;
   readonly #tickMs: number;
   readonly #timers: NodeJS.Timeout[] = [];
@@ -87,7 +87,7 @@ export class MemberHost {
         },
         save: (ready) => {
           // Until the start has succeeded, a Ready has only what came from the disk.
-          const saved = this.#acquaintances.isStarting ? Promise.resolve() : storage.save(ready);
+          const saved = this.#admission.isStarting ? Promise.resolve() : storage.save(ready);
           this.#after(saved, () => member.saved());
         },
         saveSnapshot: (...snapshot) =>
@@ -111,8 +111,8 @@ export class MemberHost {
     this.#calls = new Calls(member, settings.commandBytesMax);
     const roster = (): Member["state"]["roster"] => member.state.roster;
     const timeoutMs = ADMISSION_ELECTION_TIMEOUTS * electionTimeoutMs;
-    this.#acquaintances = new Acquaintances(directory, opened, roster);
-    this.#transport = new Transport(connections, this.#acquaintances, {
+    this.#admission = new PeerAdmission(directory, opened, roster);
+    this.#transport = new Transport(connections, this.#admission, {
       silenceLimitMs: silenceLimitMs(electionTimeoutMs),
       roster,
       receive: (from, packet) => this.#step(() => member.receive(from, packet)),
@@ -180,7 +180,7 @@ export class MemberHost {
   status(): NodeStatus {
     const { node, state } = this.#member;
     const isStopped = this.#stopped !== null;
-    const { cluster } = this.#acquaintances.identity;
+    const { cluster } = this.#admission.identity;
     return {
       address: this.#settings.address,
       role: isStopped ? "stopped" : node.role,
@@ -219,11 +219,11 @@ export class MemberHost {
 
   get #waitingReason(): string | null {
     if (this.#beginning !== null) return null;
-    return this.#acquaintances.confirmation?.describe(this.#settings.directory) ?? null;
+    return this.#admission.confirmation?.describe(this.#settings.directory) ?? null;
   }
 
   #beginIfConfirmed(): void {
-    if (this.#beginning !== null || this.#acquaintances.confirmation?.isComplete === false) return;
+    if (this.#beginning !== null || this.#admission.confirmation?.isComplete === false) return;
     this.#checkDirectory();
     const { files } = this.#directory;
     const { isCopy } = files;
@@ -236,7 +236,7 @@ export class MemberHost {
   #run(wasCopy: boolean): void {
     const { node, state } = this.#member;
     this.#checkDirectory();
-    this.#acquaintances.started();
+    this.#admission.started();
     this.#transport.connectAll();
     // A new or copied directory may replace a later one, so it leaves the members that it does not know time to connect.
     if (state.roster.seats.length === 1 && node.term > NO_TERM && !wasCopy) node.campaign();
@@ -245,7 +245,7 @@ export class MemberHost {
   #checkDirectory(): void {
     const { directory, address } = this.#settings;
     const { isAsLeft, isClaimed } = this.#directory;
-    if (isAsLeft(isClaimed || !this.#acquaintances.isStarting)) return;
+    if (isAsLeft(isClaimed || !this.#admission.isStarting)) return;
     throw lostDisk(`The files in ${directory} were deleted or replaced.`, address);
   }
 
@@ -266,14 +266,14 @@ export class MemberHost {
     const { storage } = this.#directory.files;
     await this.#beginning;
     await storage.close();
-    const { identity } = this.#acquaintances;
+    const { identity } = this.#admission;
     if (this.#beginning !== null && REFUSALS.includes(code) && isUnused(storage, identity))
       await discard(this.#settings.directory, identity);
   }
 
   #tick(): void {
     this.#beginIfConfirmed();
-    if (!this.#acquaintances.isStarting) this.#member.tick();
+    if (!this.#admission.isStarting) this.#member.tick();
     this.#transport.connectAll();
     if (this.#member.node.commit > this.#firstCommit) this.#directory.files.marks.accepted();
     const reason = this.#waitingReason;
@@ -309,7 +309,7 @@ export class MemberHost {
       const member = this.#member;
       member.work();
       if (this.#stopped !== null) return;
-      if (this.#acquaintances.adopt(member.state.cluster)) this.#transport.review();
+      if (this.#admission.adopt(member.state.cluster)) this.#transport.review();
       this.#calls.check();
       this.#callbacks.leadsIn(member.leadingTerm);
     });

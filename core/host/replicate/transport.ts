@@ -10,7 +10,7 @@ import type { Outage } from "../net/link.ts";
 import { Links } from "../net/links.ts";
 import { jsonPeerFrame, peerFrame } from "../net/peerFrame.ts";
 import { acknowledge } from "../net/signsOfLife.ts";
-import type { Acquaintances } from "./acquaintances.ts";
+import type { PeerAdmission } from "./peerAdmission.ts";
 import { mistakeBehind, NO_RESPONSE } from "./connections.ts";
 import type { Connections, Reader } from "./connections.ts";
 import { relationOf } from "./identity.ts";
@@ -48,7 +48,7 @@ const STILL_STARTING = "it is still starting, and may be waiting for other membe
 /** Carries packets between the members, on one connection for each direction. */
 export class Transport {
   readonly #connections: Connections;
-  readonly #acquaintances: Acquaintances;
+  readonly #admission: PeerAdmission;
   readonly #host: TransportHost;
   readonly #links: Links<Packet | Synced>;
   readonly #snapshots: SnapshotSender;
@@ -63,9 +63,9 @@ export class Transport {
   /** The peers that have responded, but had not finished their start. */
   readonly #starting = new Set<number>();
 
-  constructor(connections: Connections, acquaintances: Acquaintances, host: TransportHost) {
+  constructor(connections: Connections, admission: PeerAdmission, host: TransportHost) {
     this.#connections = connections;
-    this.#acquaintances = acquaintances;
+    this.#admission = admission;
     this.#host = host;
     this.#links = new Links({
       silenceLimitMs: host.silenceLimitMs,
@@ -99,7 +99,7 @@ export class Transport {
   }
 
   send(to: NodeId, packet: Packet): void {
-    if (this.#acquaintances.isStarting) return;
+    if (this.#admission.isStarting) return;
     this.#announceSync(to);
     if (!isMessage(packet) || packet.snapshot === null) this.#links.send(to, packet);
     else this.#snapshots.send(packet, packet.snapshot);
@@ -111,10 +111,10 @@ export class Transport {
 
   /** Followers send each other no packets, but each must know the others' directories to notice a lost or outdated one. */
   connectAll(): void {
-    if (!this.#acquaintances.isSeated) return;
+    if (!this.#admission.isSeated) return;
     for (const { id } of this.#peers) {
       this.#links.open(id);
-      if (!this.#acquaintances.isStarting) this.#announceSync(id);
+      if (!this.#admission.isStarting) this.#announceSync(id);
     }
   }
 
@@ -125,18 +125,18 @@ export class Transport {
 
   /** Meets the members that are up, and `contact`, so that a wrong directory fails the start. */
   async greet(contact: string | undefined, timeoutMs: number): Promise<void> {
-    const acquaintances = this.#acquaintances;
-    const members = acquaintances.isSeated ? this.#peers.map(({ address }) => address) : [];
+    const admission = this.#admission;
+    const members = admission.isSeated ? this.#peers.map(({ address }) => address) : [];
     const greetings = [...new Set([...members, contact ?? []].flat())].map(async (address) => {
       const other = await this.#connections
-        .request(address, acquaintances.introduction, timeoutMs)
+        .request(address, admission.introduction, timeoutMs)
         .catch(() => null);
       if (!isIntroduction(other) || releaseProblem(other) !== null) return;
-      const own = acquaintances.identity;
+      const own = admission.identity;
       // The member through which this node has joined may have left its address to another cluster.
       const mustBePeer = address === contact && contact !== own.contact;
       if (mustBePeer && relationOf(own, other.identity) === "foreign")
-        throw acquaintances.misplaced([address], other.identity);
+        throw admission.misplaced([address], other.identity);
       this.#meet(other);
     });
     await Promise.all(greetings);
@@ -148,12 +148,12 @@ export class Transport {
   }
 
   get #peers(): Roster["seats"] {
-    return this.#host.roster().seats.filter(({ id }) => id !== this.#acquaintances.identity.id);
+    return this.#host.roster().seats.filter(({ id }) => id !== this.#admission.identity.id);
   }
 
   /** Precedes every packet, so that a peer that receives a vote or an acknowledgment also knows of its write. */
   #announceSync(to: number): void {
-    const { synced } = this.#acquaintances;
+    const { synced } = this.#admission;
     if ((this.#told.get(to) ?? synced) >= synced) return;
     this.#told.set(to, synced);
     this.#links.send(to, { synced });
@@ -165,7 +165,7 @@ export class Transport {
     content: Pick<Hello, "snapshotBytes">,
     accepted: () => Reader | null,
   ): Socket {
-    const hello = { ...this.#acquaintances.introduction, ...content, to: peer };
+    const hello = { ...this.#admission.introduction, ...content, to: peer };
     let hasResponded = false;
     const socket = this.#connections.dial(address, hello, (response) => {
       hasResponded = true;
@@ -218,12 +218,12 @@ export class Transport {
     const isMissed = !this.#problems.has(peer) && this.#peers.some(({ id }) => id === peer);
     if (!isMissed) return [];
     if (!this.#starting.has(peer)) return [cannotConnect(address, reason)];
-    return this.#acquaintances.isStarting ? [] : [cannotConnect(address, STILL_STARTING)];
+    return this.#admission.isStarting ? [] : [cannotConnect(address, STILL_STARTING)];
   }
 
   #accept(hello: Hello, socket: Socket): Reader | null {
     const { address, snapshotBytes } = hello;
-    const acquaintances = this.#acquaintances;
+    const admission = this.#admission;
     const respond = (response: Admission | Refusal): null => (
       socket.end(jsonPeerFrame(response)),
       null
@@ -240,19 +240,19 @@ export class Transport {
       const controller = new AbortController();
       socket.on("close", () => controller.abort());
       const add = (): Promise<NodeId> => this.#host.admit(address, controller.signal);
-      void admit(address, hello, acquaintances, add).then(respond);
+      void admit(address, hello, admission, add).then(respond);
       return null;
     }
     if (!isIntroduction(hello)) return refuse("it needs an identity.");
     const { identity, to } = hello as Hello & Introduction;
     // The response comes first, because the other node may be the one that must stop.
-    socket.write(jsonPeerFrame(acquaintances.introduction));
+    socket.write(jsonPeerFrame(admission.introduction));
     const problem = this.#meet(hello);
     const warning = `Rejected a connection from ${address}: ${messageOf(problem)}.`;
     // A member's problem is reported when this node connects to it.
     const isStranger = !this.#peers.some((peer) => peer.address === address);
     if (problem !== null && isStranger) this.#connections.warn(warning, warning);
-    const isStarting = hello.isStarting || acquaintances.isStarting;
+    const isStarting = hello.isStarting || admission.isStarting;
     if (problem !== null || this.#isMisdirected(identity, to) || isStarting)
       return (socket.end(), null);
     this.#remember(socket, hello);
@@ -283,7 +283,7 @@ export class Transport {
       }
       if (typeof packet === "object" && "synced" in packet) {
         if (mark === undefined || !Number.isSafeInteger(packet.synced)) socket.destroy();
-        else this.#acquaintances.peerSynced(mark, packet.synced);
+        else this.#admission.peerSynced(mark, packet.synced);
         return;
       }
       this.#deliver(from, packet, socket);
@@ -297,7 +297,7 @@ export class Transport {
 
   /** Warns if a peer means another node. That is no mistake if this node has a removed member's address. */
   #isMisdirected(from: Identity, to: number | undefined): boolean {
-    const { id, address } = this.#acquaintances.identity;
+    const { id, address } = this.#admission.identity;
     if (to === undefined || to === id) return false;
     const meant = this.#host.roster().get(to as NodeId)?.address ?? address;
     const text = `The member ${from.address} reached ${address} in place of ${meant}. Check its option "endpoints" and the DNS records.`;
@@ -313,7 +313,7 @@ export class Transport {
   /** Returns why the other node is no peer, or null. */
   #meet(other: Introduction): string | null {
     try {
-      const problem = this.#acquaintances.meet(other);
+      const problem = this.#admission.meet(other);
       if (problem === null && !other.isStarting)
         this.#links.announced(other.identity.id, other.address);
       return problem;

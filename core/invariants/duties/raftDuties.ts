@@ -76,7 +76,7 @@ export class RaftDuties {
   }
 
   sending(to: NodeId, message: Message): void {
-    // A message may fit several debts, and nothing tells which of them it was meant for.
+    // A message may fit several goals, and nothing tells which of them it was meant for.
     if (this.#owed.length > 0)
       this.#owed = this.#owed.filter((owed) => owed.to !== to || !owed.fits(message));
     this.#election.sending(to, message, this.inputs);

@@ -12,8 +12,8 @@ import { NO_NEEDLESS_WORK, READS_SERVED, WRITES_ACKNOWLEDGED } from "../rules.ts
 import { Availability } from "./availability.ts";
 import { mayMissHeartbeat, toleratedCoreOf } from "./core.ts";
 import type { Core } from "./core.ts";
-import { coordinatorDebts, Debts, groupName } from "./debts.ts";
-import type { Debt } from "./debts.ts";
+import { coordinatorPendingGoals, PendingGoals, groupName } from "./pendingGoals.ts";
+import type { PendingGoal } from "./pendingGoals.ts";
 import { mayBeRejected } from "./rejections.ts";
 import { writePathOf } from "./writePath.ts";
 
@@ -31,14 +31,14 @@ const BACKLOG_SEGMENTS_MAX = 4;
 interface Calm {
   /** The brokers of the core, and their configuration. */
   readonly key: string;
-  /** When each current debt was first seen. */
-  debts: Map<string, number>;
+  /** When each current goal was first seen. */
+  goals: Map<string, number>;
   /** The last time when the cluster owed something, an operation was running, and proposals had a cause. */
   owedAtUs: number;
   activeAtUs: number;
   causedAtUs: number;
   /** The term in which each group had a stable leader. */
-  readonly terms: Debts["terms"];
+  readonly terms: PendingGoals["terms"];
   /** The end of the metadata log once nothing more was to be proposed. */
   quietIndex: number | null;
 }
@@ -61,7 +61,7 @@ export class Progress {
   readonly #world: ActionWorld;
   readonly #network: { readonly inFlight: ReadonlySet<Flight> };
   readonly #history: History;
-  readonly #openTransactions: () => readonly Debt[];
+  readonly #openTransactions: () => readonly PendingGoal[];
   readonly #timeoutUs: number;
   readonly #availability: Availability;
   #nextCheckUs = 0;
@@ -76,7 +76,7 @@ export class Progress {
     world: ActionWorld,
     network: { readonly inFlight: ReadonlySet<Flight> },
     history: History,
-    openTransactions: () => readonly Debt[],
+    openTransactions: () => readonly PendingGoal[],
   ) {
     this.#world = world;
     this.#network = network;
@@ -90,19 +90,19 @@ export class Progress {
 
   get isSettled(): boolean {
     if (this.#write !== null && this.#stateOf(this.#write) !== "done") return false;
-    const { all } = this.#debtsOf(toleratedCoreOf(this.#world));
+    const { all } = this.#pendingGoalsOf(toleratedCoreOf(this.#world));
     return all.length === 0 && this.#availability.isSettled;
   }
 
-  #debtsOf(core: Core): Debts {
+  #pendingGoalsOf(core: Core): PendingGoals {
     const world = this.#world;
-    const debts = new Debts(core, world);
-    const open = [...this.#openTransactions(), ...coordinatorDebts(core, world)];
-    if (open.length === 0 || !debts.isWritable) return debts;
+    const goals = new PendingGoals(core, world);
+    const open = [...this.#openTransactions(), ...coordinatorPendingGoals(core, world)];
+    if (open.length === 0 || !goals.isWritable) return goals;
     // A request that was lost before the calm period is repeated after its timeout.
     const retryUs = Math.max(0, requestTimeoutUs(world.options) - DEADLINE_MIN_US);
-    debts.all.push(...open.map((debt) => ({ ...debt, graceUs: (debt.graceUs ?? 0) + retryUs })));
-    return debts;
+    goals.all.push(...open.map((goal) => ({ ...goal, graceUs: (goal.graceUs ?? 0) + retryUs })));
+    return goals;
   }
 
   /** Called before each action. */
@@ -128,7 +128,7 @@ export class Progress {
       this.#calm = this.#write = this.#reader = null;
       return unavailable;
     }
-    const debts = this.#debtsOf(core);
+    const goals = this.#pendingGoalsOf(core);
     const calm = this.#calmOf(core.brokers);
     const { config } = core.brokers[0]!;
     const deadlineUs =
@@ -141,11 +141,11 @@ export class Progress {
       SLOW_HOPS * core.slowHopUs;
     return (
       unavailable ??
-      this.#checkDebts(calm, debts, deadlineUs) ??
-      this.#checkWrite(core.brokers, debts) ??
-      this.#checkRead(debts) ??
+      this.#checkPendingGoals(calm, goals, deadlineUs) ??
+      this.#checkWrite(core.brokers, goals) ??
+      this.#checkRead(goals) ??
       // A slow broker cannot stay the leader of a Raft group, and its proposals arrive late.
-      (core.slow.size > 0 ? null : this.#checkQuiet(calm, debts, deadlineUs))
+      (core.slow.size > 0 ? null : this.#checkQuiet(calm, goals, deadlineUs))
     );
   }
 
@@ -159,16 +159,16 @@ export class Progress {
       .join(";");
     if (this.#calm?.key === key) return this.#calm;
     const times = { owedAtUs: nowUs, activeAtUs: nowUs, causedAtUs: nowUs };
-    return (this.#calm = { key, ...times, debts: new Map(), terms: new Map(), quietIndex: null });
+    return (this.#calm = { key, ...times, goals: new Map(), terms: new Map(), quietIndex: null });
   }
 
-  #checkDebts(calm: Calm, { all }: Debts, deadlineUs: number): Breach | null {
+  #checkPendingGoals(calm: Calm, { all }: PendingGoals, deadlineUs: number): Breach | null {
     const { nowUs } = this.#world;
-    const before = calm.debts;
-    calm.debts = new Map();
+    const before = calm.goals;
+    calm.goals = new Map();
     for (const { rule, text, isSlow, graceUs = 0, ...site } of all) {
       const sinceUs = before.get(text) ?? nowUs;
-      calm.debts.set(text, sinceUs);
+      calm.goals.set(text, sinceUs);
       calm.owedAtUs = nowUs;
       if (nowUs - sinceUs >= graceUs + deadlineUs * (isSlow ? SLOW_FACTOR : 1))
         return { rule, text: `${text} for ${formatSeconds(nowUs - sinceUs)}.`, ...site };
@@ -176,7 +176,7 @@ export class Progress {
     return null;
   }
 
-  #checkQuiet(calm: Calm, { terms, controller }: Debts, deadlineUs: number): Breach | null {
+  #checkQuiet(calm: Calm, { terms, controller }: PendingGoals, deadlineUs: number): Breach | null {
     if (mayMissHeartbeat(this.#world)) return null;
     const { nowUs, clients } = this.#world;
     const graceUs = 2 * this.#timeoutUs;
@@ -210,16 +210,16 @@ export class Progress {
   }
 
   /** The work that is owed; null unless every node is up and no message is late. */
-  #debtsWithoutFaults(): Debts | null {
+  #pendingGoalsWithoutFaults(): PendingGoals | null {
     const world = this.#world;
     const core = toleratedCoreOf(world);
     if (core.brokers.length < world.processes.length || this.#hasLateMessage(true)) return null;
-    return new Debts(core, world);
+    return new PendingGoals(core, world);
   }
 
   /** Null unless the cluster is healthy or merely busy, and the client waits long enough. */
   #expectedWrite(record: ActionOf<"produce">): Write | null {
-    const { all = [], controller = null } = this.#debtsWithoutFaults() ?? {};
+    const { all = [], controller = null } = this.#pendingGoalsWithoutFaults() ?? {};
     if (controller === null) return null;
     const world = this.#world;
     const { options } = world;
@@ -246,7 +246,7 @@ export class Progress {
     return { operation, key, quiet: all.length === 0 ? partition : null, outlastsHandover };
   }
 
-  #checkWrite(core: readonly Broker[], { controller }: Debts): Breach | null {
+  #checkWrite(core: readonly Broker[], { controller }: PendingGoals): Breach | null {
     const write = this.#write;
     if (write === null) return null;
     const { key, quiet, outlastsHandover } = write;
@@ -265,8 +265,8 @@ export class Progress {
 
   /** Null unless the cluster is healthy and this node is a voter. */
   #healthyVoter(node: number): Broker | null {
-    const debts = this.#debtsWithoutFaults();
-    const controller = debts?.all.length === 0 ? debts.controller : null;
+    const goals = this.#pendingGoalsWithoutFaults();
+    const controller = goals?.all.length === 0 ? goals.controller : null;
     const voters = controller?.raft?.status().confState.voters ?? [];
     const { brokers, slow } = toleratedCoreOf(this.#world);
     // A read times out with the election timeout.
@@ -274,7 +274,7 @@ export class Progress {
     return brokers.find(({ id }) => id === node && voters.includes(id)) ?? null;
   }
 
-  #checkRead({ all }: Debts): Breach | null {
+  #checkRead({ all }: PendingGoals): Breach | null {
     // An earlier fault may still cause an election.
     if (all.length > 0) this.#reader = null;
     if (this.#reader?.lastRead?.failure !== "timedOut") return null;

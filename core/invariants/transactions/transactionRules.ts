@@ -5,7 +5,7 @@ import type { Breach, Waiver } from "../checker.ts";
 import type { CommittedBatch } from "../partition/committedBatches.ts";
 import type { PartitionHistory } from "../partition/partitionHistory.ts";
 import type { ReplicaStep } from "../partition/replicaWatch.ts";
-import type { Debt } from "../progress/debts.ts";
+import type { PendingGoal } from "../progress/pendingGoals.ts";
 import {
   ATOMIC,
   EXACTLY_ONCE,
@@ -113,7 +113,7 @@ export class TransactionRules {
   }
 
   /** The open transactions, each of which must end at the first check after its timeout. */
-  debts(abortIntervalMs: number): readonly Debt[] {
+  goals(abortIntervalMs: number): readonly PendingGoal[] {
     if (!this.#cluster.isClean) return [];
     return [...this.#watches.keys()].flatMap(({ key, isOver, openTransactions }) =>
       [...(isOver ? [] : openTransactions.values())].map(({ producerId, firstOffset }) => ({

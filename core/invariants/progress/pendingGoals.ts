@@ -34,7 +34,7 @@ import { replicationTimeoutUs } from "../../broker/timeouts.ts";
 import { isEnding } from "../../broker/transactions/transitions.ts";
 
 /** Work that the cluster owes. Its text stays the same for as long as there is no progress. */
-export interface Debt extends Breach {
+export interface PendingGoal extends Breach {
   /** True if chance alone can delay the work for many timeouts, as split votes do. */
   readonly isSlow?: boolean;
   /** How long the cluster may wait before it starts the work. */
@@ -63,8 +63,8 @@ const HOPS_PER_PIECE = 3;
 export const groupName = (partition: string | undefined): string => partition ?? "the metadata log";
 
 /** The work that the connected majority of brokers has yet to do. */
-export class Debts {
-  readonly all: Debt[] = [];
+export class PendingGoals {
+  readonly all: PendingGoal[] = [];
   /** The term of each Raft group whose members all follow one leader, by partition. */
   readonly terms = new Map<string | undefined, number>();
   /** The controller; null until the metadata log has a leader. */
@@ -191,13 +191,13 @@ export class Debts {
           partition,
           position: partition === undefined ? at : undefined,
         };
-        const debt = {
+        const goal = {
           rule: ENTRIES_APPLIED,
           text,
           ...site,
           graceUs: this.#rollingUs(node) + this.#copyingUs(state),
         };
-        this.all[raft === leader ? "unshift" : "push"](debt);
+        this.all[raft === leader ? "unshift" : "push"](goal);
       }
     }
     if (isStable) this.terms.set(partition, leader.term);
@@ -360,20 +360,20 @@ export class Debts {
 const TRANSACTIONS_END = { ...STABLE_OFFSET_ADVANCES, isLiveness: true };
 
 /** The work that the coordinators owe while every partition can commit records. */
-export function coordinatorDebts({ brokers }: Core, world: ActionWorld): Debt[] {
+export function coordinatorPendingGoals({ brokers }: Core, world: ActionWorld): PendingGoal[] {
   const ending = brokers.flatMap(({ transactions }) => transactions.filter(isEnding));
-  const debts = ending.map(({ transactionalId, producerEpoch, startedAtMs, state }) => ({
+  const goals = ending.map(({ transactionalId, producerEpoch, startedAtMs, state }) => ({
     rule: TRANSACTIONS_END,
     text: `The transaction that "${transactionalId}" started at ${startedAtMs} ms has stayed in ${state} with epoch ${producerEpoch}`,
   }));
-  return [...debts, ...waitingClients(world)];
+  return [...goals, ...waitingClients(world)];
 }
 
 /** Only a client that waits as long as a coordinator may take is sure to get a response. */
-function waitingClients({ options, clients }: ActionWorld): Debt[] {
+function waitingClients({ options, clients }: ActionWorld): PendingGoal[] {
   const { clientRequestTimeoutUs, groupSessionTimeoutMs, groupInitialRebalanceDelayMs } = options;
   if (clientRequestTimeoutUs < replicationTimeoutUs(options)) return [];
-  return clients.probes.flatMap((probe): Debt | [] => {
+  return clients.probes.flatMap((probe): PendingGoal | [] => {
     if (probe.kind === "consumer" && probe.group !== null && probe.state !== "failed") {
       if (probe.state === "stable" || probe.state === "stopping") return [];
       // A rebalance waits for members that have crashed.

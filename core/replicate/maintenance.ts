@@ -19,7 +19,7 @@ export const RESULT_BYTES_KEPT = 1_048_576;
 /** By default, the calls of a member that has been cut off for this long have timed out. */
 export const EXPIRY_ELECTION_TIMEOUTS = 10;
 
-/** The part of a `Member` that chores need. */
+/** The part of a `Member` that maintenance needs. */
 interface Doer {
   readonly config: Origin &
     StateConfig & { readonly clusterId: string; readonly electionTicks: number };
@@ -37,10 +37,10 @@ const NO_REQUEST = { id: NO_NODE, start: 0, serial: 0, previous: 0, floor: 0, pa
  * Proposes the entries that no caller waits for. They may be applied twice, so they need no session, and a lost one
  * is proposed again at the next call.
  */
-export function doChores(member: Doer): void {
+export function proposeMaintenance(member: Doer): void {
   const { node, state, config } = member;
-  const propose = (chore: Pick<Request, "kind"> & Partial<Request>): void =>
-    void node.propose(encodeRequest({ ...NO_REQUEST, ...chore }));
+  const propose = (request: Pick<Request, "kind"> & Partial<Request>): void =>
+    void node.propose(encodeRequest({ ...NO_REQUEST, ...request }));
   const cluster = node.role === "leader" ? nextCluster(member) : null;
   if (cluster !== null)
     propose({ kind: "upgrade", payload: config.codec.encode(cluster, COMMAND, state.version) });

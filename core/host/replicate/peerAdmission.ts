@@ -22,7 +22,7 @@ import { RELEASE } from "./protocol.ts";
 import type { Introduction, Release } from "./protocol.ts";
 
 /** Decides which nodes this one may exchange packets with, and keeps its identity file. */
-export class Acquaintances {
+export class PeerAdmission {
   identity: Identity;
   isStarting = true;
   /** Null if the directory needs none. */
