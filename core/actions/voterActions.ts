@@ -85,10 +85,10 @@ function reassign(
   change: (voters: readonly number[]) => readonly number[],
   world: ActionWorld,
 ): void {
-  const of = raftPartitionOf(name, world);
-  if (of === undefined) return;
-  const { topic, partition } = of;
-  const replicas = change(targetOf(of)).map(nodeId);
+  const partitionMetadata = raftPartitionOf(name, world);
+  if (partitionMetadata === undefined) return;
+  const { topic, partition } = partitionMetadata;
+  const replicas = change(targetOf(partitionMetadata)).map(nodeId);
   world.clients.invoke({
     kind: "admin",
     command: { kind: "reassign", topic, partition, replicas },

@@ -76,18 +76,21 @@ function hasLivePeer({ id, metadata, stopped, outOfService }: Broker): boolean {
 
 /** Whether every partition would keep enough in-sync replicas without this broker. */
 function hasEnoughOtherReplicas({ id, metadata }: Broker): boolean {
-  return sharedBy(id, metadata).every((of) => {
-    const { topic, group, replicas, isr } = of;
-    const others = inSyncOf(metadata, of).filter((node) => node !== id && isAlive(metadata, node));
+  return sharedBy(id, metadata).every((partition) => {
+    const { topic, group, replicas, isr } = partition;
+    const others = inSyncOf(metadata, partition).filter(
+      (node) => node !== id && isAlive(metadata, node),
+    );
     if (group > 0) {
-      const isNoneAwaited = [...originOf(of), ...isr].every(
+      const isNoneAwaited = [...originOf(partition), ...isr].every(
         (node) => node === id || others.includes(node),
       );
-      return isNoneAwaited || hasQuorum(metadata, of, (node) => others.includes(node));
+      return isNoneAwaited || hasQuorum(metadata, partition, (node) => others.includes(node));
     }
     const known = metadata.topics.get(topic);
     return (
-      others.length >= Math.min(known === undefined ? 1 : minIsrOf(known, of), replicas.length - 1)
+      others.length >=
+      Math.min(known === undefined ? 1 : minIsrOf(known, partition), replicas.length - 1)
     );
   });
 }

@@ -6,8 +6,10 @@ import { throttledRate } from "../metadata/throttleLimits.ts";
 /** Whether a move's throttle is 0 for this replica, which also keeps an original replica from rejoining the ISR. */
 export function isPausedByMove(
   state: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   replica: NodeId,
 ): boolean {
-  return isReassigning(of) && throttledRate(state, of, of.leader, replica) === 0;
+  return (
+    isReassigning(partition) && throttledRate(state, partition, partition.leader, replica) === 0
+  );
 }

@@ -149,14 +149,14 @@ export function partitionKey(topic: string, partition: number): PartitionKey {
 }
 
 /** The keys of a topic's partitions, including those that have no replicas yet. */
-export function partitionKeysOf(of: TopicMetadata | undefined): PartitionKey[] {
-  if (of === undefined) return [];
-  return Array.from({ length: of.partitionCount }, (_, at) => partitionKey(of.topic, at));
+export function partitionKeysOf(topic: TopicMetadata | undefined): PartitionKey[] {
+  if (topic === undefined) return [];
+  return Array.from({ length: topic.partitionCount }, (_, at) => partitionKey(topic.topic, at));
 }
 
 /** The epochs that a command expects; it has no effect if they have changed (KIP-497). */
-export function seenEpochs(of: PartitionMetadata): PartitionTarget & SeenEpochs {
-  const { topic, partition, leaderEpoch, partitionEpoch } = of;
+export function seenEpochs(partitionMetadata: PartitionMetadata): PartitionTarget & SeenEpochs {
+  const { topic, partition, leaderEpoch, partitionEpoch } = partitionMetadata;
   return { topic, partition, leaderEpoch, partitionEpoch };
 }
 
@@ -172,9 +172,10 @@ export function originOf({ replicas, addingReplicas }: PartitionMetadata): reado
 }
 
 /** Whether a reassignment is still adding or removing replicas. */
-export function isReassigning(of: PartitionMetadata): boolean {
+export function isReassigning(partition: PartitionMetadata): boolean {
   return (
-    of.addingReplicas.length + of.removingReplicas.length > 0 || of.preparedVoters !== undefined
+    partition.addingReplicas.length + partition.removingReplicas.length > 0 ||
+    partition.preparedVoters !== undefined
   );
 }
 
@@ -188,8 +189,8 @@ export function replicationFactorOf({ partitions }: ClusterMetadata, topic: Topi
  * The number of partitions that clients may see. Kafka creates partitions together with their leaders,
  * whereas this takes several commands, so a new topic has none until all its partitions have a leader.
  */
-export function servedPartitionCount(state: ClusterMetadata, of: TopicMetadata): number {
-  const { topic, partitionCount, grownFrom = 0 } = of;
+export function servedPartitionCount(state: ClusterMetadata, topicMetadata: TopicMetadata): number {
+  const { topic, partitionCount, grownFrom = 0 } = topicMetadata;
   for (let partition = partitionCount - 1; partition >= grownFrom; partition--) {
     const known = state.partitions.get(partitionKey(topic, partition));
     if (known === undefined || isElectingFirstLeader(state, known)) return grownFrom;
@@ -198,8 +199,15 @@ export function servedPartitionCount(state: ClusterMetadata, of: TopicMetadata):
 }
 
 /** Whether a new partition's Raft group is about to report its first leader. */
-export function isElectingFirstLeader(state: ClusterMetadata, of: PartitionMetadata): boolean {
-  return of.group > 0 && of.leaderEpoch === 0 && isMajorityAlive(state, originOf(of));
+export function isElectingFirstLeader(
+  state: ClusterMetadata,
+  partition: PartitionMetadata,
+): boolean {
+  return (
+    partition.group > 0 &&
+    partition.leaderEpoch === 0 &&
+    isMajorityAlive(state, originOf(partition))
+  );
 }
 
 /** Whether more than half of `nodes` pass `isAlive`. False for an empty list. */
@@ -277,8 +285,8 @@ export function isAlive(state: ClusterMetadata, node: NodeId): boolean {
 }
 
 /** The replicas that count as in sync: the ISR or, in "raft" mode, the live voters that can store the next record. */
-export function inSyncOf(state: ClusterMetadata, of: PartitionMetadata): readonly NodeId[] {
-  const { group, isr, lagging = [] } = of;
+export function inSyncOf(state: ClusterMetadata, partition: PartitionMetadata): readonly NodeId[] {
+  const { group, isr, lagging = [] } = partition;
   if (group === 0) return isr;
   return isr.filter(
     (node) => isAlive(state, node) && !lagging.includes(node) && !hasFullDisk(state, node),

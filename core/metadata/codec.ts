@@ -65,14 +65,14 @@ export function readConfig(fields: Fields): TopicConfig {
 }
 
 /**
- * Returns the stored form of `of`. Newer options at their defaults become undefined, so that JSON omits them.
+ * Returns the stored form of `topic`. Newer options at their defaults become undefined, so that JSON omits them.
  */
-export function withStoredConfig(of: { readonly config: TopicConfig }): object {
+export function withStoredConfig(topic: { readonly config: TopicConfig }): object {
   const config = configOf(({ field, storedSince, defaultValue }) => {
-    const value = of.config[field];
+    const value = topic.config[field];
     return storedSince === undefined && value === defaultValue ? undefined : value;
   });
-  return { ...of, config };
+  return { ...topic, config };
 }
 
 /** An alterTopic command contains only the options that it changes. */

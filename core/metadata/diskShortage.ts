@@ -36,12 +36,15 @@ export function lacksSpace(state: ClusterMetadata, node: NodeId, group: number):
 }
 
 /** The voters with full disks, if a partition's Raft group can commit with them but not without. */
-export function blockingDisks(state: ClusterMetadata, of: PartitionMetadata): readonly NodeId[] {
-  const full = of.isr.filter((node) => hasFullDisk(state, node));
-  if (full.length === 0 || of.group === 0) return [];
+export function blockingDisks(
+  state: ClusterMetadata,
+  partition: PartitionMetadata,
+): readonly NodeId[] {
+  const full = partition.isr.filter((node) => hasFullDisk(state, node));
+  if (full.length === 0 || partition.group === 0) return [];
   const isUp = (node: NodeId): boolean => isAlive(state, node);
   const isUsable = (node: NodeId): boolean => isUp(node) && !full.includes(node);
-  return canCommit(state, of, isUp) && !canCommit(state, of, isUsable) ? full : [];
+  return canCommit(state, partition, isUp) && !canCommit(state, partition, isUsable) ? full : [];
 }
 
 function shortageOf({ nodes }: ClusterMetadata, node: NodeId): DiskShortage {

@@ -17,26 +17,41 @@ export function electableOf({ isr, eligible }: PartitionMetadata): readonly Node
 /** The field with which a proposer keeps the replicas eligible that `isr` leaves out; empty if it would keep none. */
 export function keptEligible(
   state: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   isr: readonly NodeId[],
 ): Pick<UpdateIsr, "keepsEligible"> {
-  const topic = state.topics.get(of.topic);
-  const isShort = topic !== undefined && isr.length < Math.min(of.isr.length, minIsrOf(topic, of));
+  const topic = state.topics.get(partition.topic);
+  const isShort =
+    topic !== undefined && isr.length < Math.min(partition.isr.length, minIsrOf(topic, partition));
   return isShort && metadataVersionOf(state) >= 3 ? { keepsEligible: true } : {};
 }
 
 /** Keeps the eligible replicas that are outside the ISR, and none once the ISR can commit records. */
-export function withValidEligible(topic: TopicMetadata, of: PartitionMetadata): PartitionMetadata {
-  const { eligible: listed, ...rest } = of;
-  if (listed === undefined) return of;
-  if (of.isr.length >= minIsrOf(topic, of)) return rest;
-  const eligible = of.replicas.filter((node) => listed.includes(node) && !of.isr.includes(node));
+export function withValidEligible(
+  topic: TopicMetadata,
+  partition: PartitionMetadata,
+): PartitionMetadata {
+  const { eligible: listed, ...rest } = partition;
+  if (listed === undefined) return partition;
+  if (partition.isr.length >= minIsrOf(topic, partition)) return rest;
+  const eligible = partition.replicas.filter(
+    (node) => listed.includes(node) && !partition.isr.includes(node),
+  );
   return eligible.length === 0 ? rest : { ...rest, eligible };
 }
 
 /** The eligible replicas as Kafka lists them: with the fenced ISR members, which Kafka's ISR would have lost. */
-export function listedEligible(state: ClusterMetadata, of: PartitionMetadata): readonly NodeId[] {
-  const live = of.isr.filter((node) => isAlive(state, node));
-  if (of.group !== 0 || live.length >= minIsrOf(state.topics.get(of.topic)!, of)) return [];
-  return of.replicas.filter((node) => electableOf(of).includes(node) && !live.includes(node));
+export function listedEligible(
+  state: ClusterMetadata,
+  partition: PartitionMetadata,
+): readonly NodeId[] {
+  const live = partition.isr.filter((node) => isAlive(state, node));
+  if (
+    partition.group !== 0 ||
+    live.length >= minIsrOf(state.topics.get(partition.topic)!, partition)
+  )
+    return [];
+  return partition.replicas.filter(
+    (node) => electableOf(partition).includes(node) && !live.includes(node),
+  );
 }

@@ -19,9 +19,12 @@ export function isQuorum(
  * The sets of nodes that may be the voters of a partition's Raft group. There are several while a
  * reassignment changes them. Only the nodes in the ISR are known to be voters.
  */
-export function possibleVoters({ nodes }: ClusterMetadata, of: PartitionMetadata): NodeId[][] {
-  const { departed = [], preparedVoters = [] } = of;
-  return [originOf(of), ...preparedVoters].map((voters) =>
+export function possibleVoters(
+  { nodes }: ClusterMetadata,
+  partition: PartitionMetadata,
+): NodeId[][] {
+  const { departed = [], preparedVoters = [] } = partition;
+  return [originOf(partition), ...preparedVoters].map((voters) =>
     voters.filter((node) => !departed.includes(node) || nodes.get(node)?.state !== "removed"),
   );
 }
@@ -29,18 +32,18 @@ export function possibleVoters({ nodes }: ClusterMetadata, of: PartitionMetadata
 /** Whether the available nodes are a majority of every set of voters that the Raft group may have. */
 export function hasQuorum(
   state: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   isAvailable: (node: NodeId) => boolean,
 ): boolean {
-  return isQuorum(possibleVoters(state, of), isAvailable);
+  return isQuorum(possibleVoters(state, partition), isAvailable);
 }
 
 /** The sets of voters that the group's leader last reported, or else those that the group may have. */
 export function votersOf(
   state: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
 ): readonly (readonly NodeId[])[] {
-  return of.voters ?? possibleVoters(state, of);
+  return partition.voters ?? possibleVoters(state, partition);
 }
 
 /**
@@ -49,17 +52,17 @@ export function votersOf(
  */
 export function canCommit(
   state: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   isAvailable: (node: NodeId) => boolean,
 ): boolean {
-  const known = knownVoters(of);
-  return isQuorum(votersOf(state, of), (node) => isAvailable(node) && known.includes(node));
+  const known = knownVoters(partition);
+  return isQuorum(votersOf(state, partition), (node) => isAvailable(node) && known.includes(node));
 }
 
 /** The replicas whose votes count. Without a report, the ISR may lack voters that a move has promoted. */
-export function knownVoters(of: PartitionMetadata): readonly NodeId[] {
-  const isUnreported = of.voters === undefined && of.preparedVoters !== undefined;
-  return isUnreported ? of.replicas : of.isr;
+export function knownVoters(partition: PartitionMetadata): readonly NodeId[] {
+  const isUnreported = partition.voters === undefined && partition.preparedVoters !== undefined;
+  return isUnreported ? partition.replicas : partition.isr;
 }
 
 /** Whether a node follows the metadata log as a learner that is never promoted, like an observer in KRaft. */

@@ -34,15 +34,18 @@ export function minIsrOriginOf({
 }
 
 /** The smaller of the counts before and after a move, so that writes never wait for an added replica. */
-export function settledReplicaCount(of: PartitionMetadata): number {
-  return of.replicas.length - Math.max(of.addingReplicas.length, of.removingReplicas.length);
+export function settledReplicaCount(partition: PartitionMetadata): number {
+  return (
+    partition.replicas.length -
+    Math.max(partition.addingReplicas.length, partition.removingReplicas.length)
+  );
 }
 
 /** The in-sync replicas that acks=all needs in "isr" mode, at most all replicas (Kafka: effectiveMinIsr). */
 export function minIsrOf(
   topic: Pick<TopicMetadata, "config" | "otherOptions">,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
 ): number {
-  if (minIsrOriginOf(topic) === "majority") return majorityOf(settledReplicaCount(of));
-  return Math.min(topic.config.minInsyncReplicas, of.replicas.length);
+  if (minIsrOriginOf(topic) === "majority") return majorityOf(settledReplicaCount(partition));
+  return Math.min(topic.config.minInsyncReplicas, partition.replicas.length);
 }

@@ -123,10 +123,10 @@ export function readMetadata(fields: Fields): ClusterMetadata {
 }
 
 /** Earlier releases stored no `grownFrom`, and served a topic's partitions while others were unassigned. */
-function impliedGrownFrom({ partitions }: ClusterMetadata, of: TopicMetadata): number {
+function impliedGrownFrom({ partitions }: ClusterMetadata, topic: TopicMetadata): number {
   let assigned = 0;
-  while (partitions.has(partitionKey(of.topic, assigned))) assigned++;
-  return assigned < of.partitionCount ? assigned : 0;
+  while (partitions.has(partitionKey(topic.topic, assigned))) assigned++;
+  return assigned < topic.partitionCount ? assigned : 0;
 }
 
 function readDynamicConfigs(fields: Fields): Pick<ClusterMetadata, "dynamicConfigs"> {

@@ -42,7 +42,10 @@ export function throttledRate(...transfer: Parameters<typeof throttleLimits>): n
 export function leadersCopyingTo(metadata: ClusterMetadata, follower: NodeId): NodeId[] {
   return [...metadata.partitions.values()]
     .filter(({ replicas, isr }) => replicas.includes(follower) && !isr.includes(follower))
-    .filter((of) => isAlive(metadata, of.leader) && isListed(metadata, "follower", of, follower))
+    .filter(
+      (partition) =>
+        isAlive(metadata, partition.leader) && isListed(metadata, "follower", partition, follower),
+    )
     .map(({ leader }) => leader);
 }
 

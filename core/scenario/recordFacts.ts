@@ -14,9 +14,13 @@ export function hashFacts({ processes }: World, topic = ""): (key: string) => st
 }
 
 /** A fact about the records that were sent to a partition, or null if the name is unknown. */
-export function recordFact(world: World, of: PartitionMetadata, name: string): string | null {
+export function recordFact(
+  world: World,
+  partition: PartitionMetadata,
+  name: string,
+): string | null {
   const isHere = (place?: { readonly topic: string; readonly partition: number }): boolean =>
-    place?.topic === of.topic && place.partition === of.partition;
+    place?.topic === partition.topic && place.partition === partition.partition;
   const { operations, acknowledged } = world.history;
   const last = operations.findLast(({ record }) => isHere(record));
   switch (name) {
@@ -31,8 +35,8 @@ export function recordFact(world: World, of: PartitionMetadata, name: string): s
         ? "none"
         : String(Math.round((last.endedAtUs - last.startedAtUs) / 1000));
     case "unreadableMs": {
-      const leader = world.processes.find(({ node }) => node === of.leader)?.broker;
-      const log = leader?.replicas.get(partitionKey(of.topic, of.partition));
+      const leader = world.processes.find(({ node }) => node === partition.leader)?.broker;
+      const log = leader?.replicas.get(partitionKey(partition.topic, partition.partition));
       const held = acknowledged.find(
         (record) => isHere(record) && record.offset >= (log?.highWatermark ?? Infinity),
       );

@@ -206,13 +206,9 @@ export class BaseWorld {
    */
   get isSettled(): boolean {
     const world = this.#actionWorld;
-    const { PendingGoals, toleratedCoreOf } = required(
-      this.#extensions,
-      "only a World knows its goals",
-    );
-    return (
-      this.#progress?.isSettled ?? new PendingGoals(toleratedCoreOf(world), world).all.length === 0
-    );
+    const checks = required(this.#extensions, "only a World checks progress");
+    if (this.#progress !== null) return this.#progress.isSettled;
+    return new checks.PendingGoals(checks.toleratedCoreOf(world), world).all.length === 0;
   }
 
   /**

@@ -56,8 +56,8 @@ class Trial {
       [...metadata.partitions.values()]
         .filter(({ leader }) => leader === id)
         .map(
-          (of) =>
-            `produce ${of.topic} ${of.partition} key=k value=${value} acks=${acks} node=n${id}`,
+          (partition) =>
+            `produce ${partition.topic} ${partition.partition} key=k value=${value} acks=${acks} node=n${id}`,
         ),
     );
     // A request that waits for its timeout would hold up the next one on its connection.

@@ -77,28 +77,28 @@ export function* checkLanesAt(run: Run, atUs: number, periods: Periods): Generat
   const partitions = mostUpToDateBroker(world.processes)?.metadata.partitions;
   const probes = Object.entries(periods).flatMap(([name, all]) => {
     const claim = all.findLast(({ fromUs }) => fromUs <= atUs);
-    const of = partitions?.get(name);
-    return claim && of && claim.state !== "mixed"
-      ? { name, claim, of, responses: [] as Response[] }
+    const partition = partitions?.get(name);
+    return claim && partition && claim.state !== "mixed"
+      ? { name, claim, partition, responses: [] as Response[] }
       : [];
   });
   // Any action drops the run's later ones.
   world.act({ kind: "clearFaults" });
-  for (const { of, responses } of probes) {
-    for (const node of of.replicas) {
+  for (const { partition, responses } of probes) {
+    for (const node of partition.replicas) {
       const socket = sockets.push({ node, responses });
       if (world.act({ kind: "connect", socket, node, clientId: "oracle" }).ok)
-        world.act({ kind: "send", socket, frame: frameFor(of, run) });
+        world.act({ kind: "send", socket, frame: frameFor(partition, run) });
     }
   }
   const limitUs = atUs + (isGradual ? GRADUAL_US : PROMPT_US);
   world.runUntil(limitUs + SLACK_US);
-  for (const { name, claim, of, responses } of probes) {
+  for (const { name, claim, partition, responses } of probes) {
     const later = (own.periods[name] ?? []).filter(({ fromUs }) => fromUs >= atUs);
     const until = (toUs: number): string[] =>
       [claim, ...later.filter(({ fromUs }) => fromUs <= toUs + SLACK_US)].map(kindOf);
     const inTime = responses.filter((one) => one.atUs <= limitUs);
-    const problem = problemOf({ atUs, limitUs, claim, of, isGradual }, inTime, until);
+    const problem = problemOf({ atUs, limitUs, claim, partition, isGradual }, inTime, until);
     yield { text: `${name} is ${kindOf(claim)} at ${atUs} µs`, state: claim.state, problem };
   }
 }
@@ -108,13 +108,13 @@ interface Probe {
   /** The end of the time in which responses count. */
   readonly limitUs: number;
   readonly claim: PeriodView;
-  readonly of: PartitionMetadata;
+  readonly partition: PartitionMetadata;
   readonly isGradual: boolean;
 }
 
 /** A write takes time, so `until` lists what its lane has shown from the send until a given time. */
 function problemOf(
-  { atUs, limitUs, claim, of, isGradual }: Probe,
+  { atUs, limitUs, claim, partition, isGradual }: Probe,
   responses: readonly Response[],
   until: (toUs: number) => readonly string[],
 ): string | null {
@@ -122,7 +122,8 @@ function problemOf(
   if (ack && !until(ack.atUs).includes("writable")) return "the write was acknowledged";
   // A deposed leader's rejection says nothing about the partition.
   const rejection = responses.find(
-    ({ node, errorCode }) => errorCode in REJECTIONS && (of.group > 0 || node === of.leader),
+    ({ node, errorCode }) =>
+      errorCode in REJECTIONS && (partition.group > 0 || node === partition.leader),
   );
   const reason = rejection && REJECTIONS[rejection.errorCode]!;
   if (!ack && rejection && !until(rejection.atUs).includes(reason!))

@@ -71,11 +71,13 @@ function startAt(before: ClusterMetadata, topic: string, partition: number, to: 
   const key = partitionKey(topic, partition);
   const first = before.partitions.get(key);
   return ({ partitions }) => {
-    const of = partitions.get(key);
-    if (first === undefined || of === undefined) return noPartition(topic, partition);
-    if ((of.logStartOffset ?? 0) >= to) return done([{ name: "log start", value: to }]);
+    const partitionMetadata = partitions.get(key);
+    if (first === undefined || partitionMetadata === undefined)
+      return noPartition(topic, partition);
+    if ((partitionMetadata.logStartOffset ?? 0) >= to)
+      return done([{ name: "log start", value: to }]);
     const { leaderEpoch } = first;
-    if (of.leaderEpoch !== leaderEpoch) {
+    if (partitionMetadata.leaderEpoch !== leaderEpoch) {
       return rejected(ErrorCode.NOT_LEADER_OR_FOLLOWER, `The leader epoch of ${key} has changed.`);
     }
     const shape = { topic, partition, leaderEpoch, logStartOffset: to };
@@ -84,7 +86,7 @@ function startAt(before: ClusterMetadata, topic: string, partition: number, to: 
       `The new log start offset of ${key} is not committed yet.`,
       `start ${key}`,
       command,
-      of,
+      partitionMetadata,
     );
   };
 }

@@ -215,8 +215,8 @@ export class LogCleaning implements DiskUser {
 
   #check(log: ReplicaLog, nowMs: number, isRetentionDue: boolean): void {
     const cleaning = this.#cleaningOf(log);
-    const of = this.#context.state.metadata.partitions.get(log.key);
-    if (cleaning === undefined || of === undefined) return;
+    const partition = this.#context.state.metadata.partitions.get(log.key);
+    if (cleaning === undefined || partition === undefined) return;
     const times = this.#arrivals.of(log);
     const { key } = log;
     if (endOldSegment(log, cleaning, times, nowMs)) {
@@ -224,7 +224,7 @@ export class LogCleaning implements DiskUser {
     }
     const compactor = log.staysInMemory ? this.#memoryCompactor : this.#compactor;
     compactor.check(log, cleaning, times);
-    if (isRetentionDue && this.#retention.check(of, log, cleaning, times)) {
+    if (isRetentionDue && this.#retention.check(partition, log, cleaning, times)) {
       this.#unfinished.push({ key, task: "retention" });
     }
   }

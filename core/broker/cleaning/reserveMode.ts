@@ -44,7 +44,9 @@ export class ReserveMode {
     if (clock.nowUs >= this.#nextTransferAtUs) {
       this.#nextTransferAtUs = clock.nowUs + RAFT_TRANSFER_INTERVAL_US;
       // No successor could commit either, and a transfer would interrupt the move that frees the group.
-      raftPartitions.transferLeadership((of) => blockingDisks(state.metadata, of).length === 0);
+      raftPartitions.transferLeadership(
+        (partition) => blockingDisks(state.metadata, partition).length === 0,
+      );
     }
     for (const {
       state: { log },
@@ -91,9 +93,12 @@ export class ReserveMode {
     const { config, state, out } = this.#context;
     const { logStartOffset, logEndOffset: toOffset, firstOffset: fromOffset, flushed } = log;
     if (log.group > 0 || logStartOffset < toOffset || log.durableEndOffset < toOffset) return;
-    const of = state.metadata.partitions.get(log.key);
+    const partitionMetadata = state.metadata.partitions.get(log.key);
     // This replica no longer fetches, but deleted records that it shares with the leader are committed.
-    if (of?.isr.includes(config.id) === true || of?.leaderEpoch === log.lastEpoch) {
+    if (
+      partitionMetadata?.isr.includes(config.id) === true ||
+      partitionMetadata?.leaderEpoch === log.lastEpoch
+    ) {
       log.raiseHighWatermark(toOffset);
     }
     if (log.highWatermark < toOffset) {

@@ -29,33 +29,34 @@ export class RetentionKeeper {
 
   /** Enforces the partition's time and size limits. Returns true if the log still holds expired records. */
   check(
-    of: PartitionMetadata,
+    partitionMetadata: PartitionMetadata,
     log: ReplicaLog,
     cleaning: TopicCleaning,
     times: ArrivalTimes,
   ): boolean {
     const { clock, config, out, wal } = this.#context;
-    const isLeader = of.leader === config.id;
+    const isLeader = partitionMetadata.leader === config.id;
     const isDiskFull = wal.isFull || wal.isOnReserve;
     if (!isLeader && !isDiskFull) return false;
     const found = findExpired(log, cleaning, times, wallClockMs(clock));
     const isNew = found !== null && found.toOffset > log.logStartOffset;
     const start = isNew ? found.toOffset : log.logStartOffset;
     assert(!isNew || start <= log.highWatermark, "only committed records may expire");
-    const isProposed = isLeader && cleaning.isDeleted && !wal.isFull && this.#propose(of, start);
+    const isProposed =
+      isLeader && cleaning.isDeleted && !wal.isFull && this.#propose(partitionMetadata, start);
     if (!isNew || !(isProposed || isDiskFull)) return isNew;
     if (isDiskFull) log.expireTo(start);
-    const { topic, partition } = of;
+    const { topic, partition } = partitionMetadata;
     if (out.wantsEvents) out.event({ kind: "recordsExpired", topic, partition, ...found });
     return !isDiskFull;
   }
 
-  #propose(of: PartitionMetadata, logStartOffset: Offset): boolean {
-    if (logStartOffset <= (of.logStartOffset ?? 0)) return false;
-    const { topic, partition, leaderEpoch } = of;
+  #propose(partitionMetadata: PartitionMetadata, logStartOffset: Offset): boolean {
+    if (logStartOffset <= (partitionMetadata.logStartOffset ?? 0)) return false;
+    const { topic, partition, leaderEpoch } = partitionMetadata;
     const place = { topic, partition, leaderEpoch, logStartOffset };
     const purpose = `start ${partitionKey(topic, partition)}`;
-    return this.#proposer.propose(purpose, { kind: "deleteRecords", ...place }, of);
+    return this.#proposer.propose(purpose, { kind: "deleteRecords", ...place }, partitionMetadata);
   }
 }
 

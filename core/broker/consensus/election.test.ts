@@ -199,8 +199,8 @@ describe("a topic whose controller dies during its creation", () => {
     expect(pending.response).toBe(null);
     cluster.runUntil(() =>
       [0, 1, 2].every((at) => {
-        const of = next.metadata.partitions.get(`t-${at}`);
-        return of !== undefined && of.leader !== 0 && !of.isr.includes(old.id);
+        const partition = next.metadata.partitions.get(`t-${at}`);
+        return partition !== undefined && partition.leader !== 0 && !partition.isr.includes(old.id);
       }),
     );
   });

@@ -29,8 +29,8 @@ function transcript(known: KnownCluster, line: string): string {
 
 /** The metadata after applying all of the elector's proposals. */
 function elected(before: ClusterMetadata): ClusterMetadata {
-  for (const of of before.partitions.values()) {
-    const command = nextForPartition(before, of);
+  for (const partition of before.partitions.values()) {
+    const command = nextForPartition(before, partition);
     if (command !== null) return elected(applyAll(before, command));
   }
   return before;

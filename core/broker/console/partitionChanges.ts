@@ -39,19 +39,24 @@ export function reassign(
   replicas: readonly NodeId[],
   mayChangeFactor = true,
 ): Change {
-  const of = partitionOf(before, topic, partition);
-  if (of === undefined) return () => noPartition(topic, partition);
+  const partitionMetadata = partitionOf(before, topic, partition);
+  if (partitionMetadata === undefined) return () => noPartition(topic, partition);
   const key = partitionKey(topic, partition);
   // This is how the console cancels a move, whose original replicas may be on removed nodes.
-  const isReturn = isReassigning(of) && replicas.join() === originOf(of).join();
+  const isReturn =
+    isReassigning(partitionMetadata) && replicas.join() === originOf(partitionMetadata).join();
   const problem = isReturn ? null : replicasProblem(before, key, replicas);
   if (problem !== null) return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem);
-  const factor = targetOf(of).length;
+  const factor = targetOf(partitionMetadata).length;
   if (!mayChangeFactor && replicas.length !== factor) {
     const message = `The request does not allow the replication factor of ${key} to change from ${factor} to ${replicas.length}.`;
     return () => rejected(ErrorCode.INVALID_REPLICATION_FACTOR, message);
   }
-  return whileTopicExists(before, topic, moveAll(before, [{ of, replicas }]));
+  return whileTopicExists(
+    before,
+    topic,
+    moveAll(before, [{ partition: partitionMetadata, replicas }]),
+  );
 }
 
 /** Moves a partition back to the replicas it had before the current reassignment. */
@@ -60,20 +65,28 @@ export function cancelReassignment(
   topic: string,
   partition: number,
 ): Change {
-  const of = partitionOf(before, topic, partition);
-  if (of === undefined) return () => noPartition(topic, partition);
+  const partitionMetadata = partitionOf(before, topic, partition);
+  if (partitionMetadata === undefined) return () => noPartition(topic, partition);
   const key = partitionKey(topic, partition);
-  if (!isReassigning(of)) {
+  if (!isReassigning(partitionMetadata)) {
     return () => rejected(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, `${key} is not being reassigned.`);
   }
-  return whileTopicExists(before, topic, moveAll(before, [{ of, replicas: originOf(of) }], true));
+  return whileTopicExists(
+    before,
+    topic,
+    moveAll(
+      before,
+      [{ partition: partitionMetadata, replicas: originOf(partitionMetadata) }],
+      true,
+    ),
+  );
 }
 
 /** Spreads replicas over racks and nodes, and leaders evenly. Completes when all reassignments have started. */
 export function rebalance(before: ClusterMetadata): Change {
   const moves = planRebalance(before);
   const crowded = new Set(crowdedPartitions(before));
-  const value = moves.filter(({ of }) => crowded.has(of)).length;
+  const value = moves.filter(({ partition }) => crowded.has(partition)).length;
   const change = moveAll(before, moves);
   return (metadata) => {
     const step = change(metadata);
@@ -87,23 +100,28 @@ export function rebalance(before: ClusterMetadata): Change {
 function moveAll(before: ClusterMetadata, moves: readonly Move[], isCancel = false): Change {
   return (metadata) => {
     const proposals: Proposal[] = [];
-    for (const { of: planned, replicas } of moves) {
+    for (const { partition: planned, replicas } of moves) {
       if (!isSameTopic(before, metadata, planned.topic)) continue;
       const key = partitionKey(planned.topic, planned.partition);
-      const of = keptPartition(metadata, key);
-      if (targetOf(of).join() === replicas.join()) continue;
-      const command = moveCommand(metadata, of, replicas, isCancel);
+      const partition = keptPartition(metadata, key);
+      if (targetOf(partition).join() === replicas.join()) continue;
+      const command = moveCommand(metadata, partition, replicas, isCancel);
       if (typeof command === "string")
         return rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, command);
-      proposals.push({ purpose: key, command, basis: of });
+      proposals.push({ purpose: key, command, basis: partition });
     }
     if (proposals.length > 0) return waiting("Some reassignments have not started yet.", proposals);
-    const rows = moves.map(({ of, replicas }) => {
-      return [of.topic, of.partition, nodeNames(targetOf(of)), nodeNames(replicas)];
+    const rows = moves.map(({ partition, replicas }) => {
+      return [
+        partition.topic,
+        partition.partition,
+        nodeNames(targetOf(partition)),
+        nodeNames(replicas),
+      ];
     });
-    const awaited = moves.flatMap(({ of: { topic, partition } }) => {
-      const of = partitionOf(metadata, topic, partition);
-      return (of && awaitedByMove(metadata, of)) ?? [];
+    const awaited = moves.flatMap(({ partition: { topic, partition } }) => {
+      const partitionMetadata = partitionOf(metadata, topic, partition);
+      return (partitionMetadata && awaitedByMove(metadata, partitionMetadata)) ?? [];
     });
     const facts = [
       { name: "partitions that change", value: moves.length },
@@ -118,22 +136,22 @@ function moveAll(before: ClusterMetadata, moves: readonly Move[], isCancel = fal
 /** The command that starts a move, or why there is none. Each step checks again, because the ISR may change. */
 function moveCommand(
   metadata: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   replicas: readonly NodeId[],
   isCancel: boolean,
 ): ReassignPartition | string {
-  const command = { kind: "reassignPartition", ...seenEpochs(of), replicas } as const;
+  const command = { kind: "reassignPartition", ...seenEpochs(partition), replicas } as const;
   // A Raft group keeps every replica that may be a voter.
-  if (of.group !== 0 || !isReassigning(of)) return command;
-  const key = partitionKey(of.topic, of.partition);
-  const kept = replicasDuringMove(of, replicas);
+  if (partition.group !== 0 || !isReassigning(partition)) return command;
+  const key = partitionKey(partition.topic, partition.partition);
+  const kept = replicasDuringMove(partition, replicas);
   // A move may have changed the order of the original replicas.
-  const isReturn = kept.length === replicas.length && kept.length === originOf(of).length;
+  const isReturn = kept.length === replicas.length && kept.length === originOf(partition).length;
   if (isCancel && isReturn) {
-    if (kept.some((node) => of.isr.includes(node))) return command;
+    if (kept.some((node) => partition.isr.includes(node))) return command;
     return `Canceling would lose records, because no original replica of ${key} is in sync. Start one, or give the move a new target.`;
   }
-  return isReturn && keepsMinIsr(metadata, of, kept)
+  return isReturn && keepsMinIsr(metadata, partition, kept)
     ? command
     : { ...command, keepsReplicas: true };
 }
@@ -156,8 +174,8 @@ export function alterIsr(
   const isr = first.isr.filter((node) => replicas.includes(node));
   const command = smallerIsr(before, first, isr);
   return whileTopicExists(before, topic, (metadata) => {
-    const of = keptPartition(metadata, key);
-    if (isr.length < first.isr.length && of.partitionEpoch === first.partitionEpoch) {
+    const partition = keptPartition(metadata, key);
+    if (isr.length < first.isr.length && partition.partitionEpoch === first.partitionEpoch) {
       return proposing(`The ISR of ${key} has not changed yet.`, `isr ${key}`, command, first);
     }
     return done([
@@ -170,19 +188,19 @@ export function alterIsr(
 
 function isrProblem(
   metadata: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   replicas: readonly NodeId[],
 ): string | null {
-  const key = partitionKey(of.topic, of.partition);
-  if (of.group !== 0) return `${key} is replicated by a Raft group and has no ISR.`;
-  if (of.leader === NO_NODE) return `${key} has no leader, so its ISR cannot change.`;
-  const other = replicas.find((node) => !of.isr.includes(node));
+  const key = partitionKey(partition.topic, partition.partition);
+  if (partition.group !== 0) return `${key} is replicated by a Raft group and has no ISR.`;
+  if (partition.leader === NO_NODE) return `${key} has no leader, so its ISR cannot change.`;
+  const other = replicas.find((node) => !partition.isr.includes(node));
   if (other !== undefined) {
     return `n${other} is not in the ISR. Only the leader can add a replica, once it has caught up.`;
   }
-  if (!replicas.includes(of.leader))
-    return `n${of.leader} is the leader of ${key} and must stay in the ISR.`;
-  if (keepsMinIsr(metadata, of, replicas)) return null;
+  if (!replicas.includes(partition.leader))
+    return `n${partition.leader} is the leader of ${key} and must stay in the ISR.`;
+  if (keepsMinIsr(metadata, partition, replicas)) return null;
   return `${key} would have fewer in-sync replicas than min.insync.replicas.`;
 }
 
@@ -195,17 +213,23 @@ export function electPreferredLeaders(before: ClusterMetadata, topic: string | n
     const rows: (string | number)[][] = [];
     let isWaiting = false;
     for (const [key, { leader }] of requested) {
-      const of = metadata.partitions.get(key);
-      if (of === undefined || !isSameTopic(before, metadata, of.topic)) continue;
-      const command = preferredLeader(metadata, of);
+      const partition = metadata.partitions.get(key);
+      if (partition === undefined || !isSameTopic(before, metadata, partition.topic)) continue;
+      const command = preferredLeader(metadata, partition);
       isWaiting ||= command !== null;
-      if (command !== null && command.leader !== of.transferee)
-        proposals.push({ purpose: key, command, basis: of });
-      const isElected = of.leader === of.replicas[0] && hasLeader(metadata, of);
-      if (isElected && of.leader === leader) continue;
+      if (command !== null && command.leader !== partition.transferee)
+        proposals.push({ purpose: key, command, basis: partition });
+      const isElected =
+        partition.leader === partition.replicas[0] && hasLeader(metadata, partition);
+      if (isElected && partition.leader === leader) continue;
       const failure = command === null ? "not in sync or not alive" : "did not take over";
       const outcome = isElected ? "elected" : failure;
-      rows.push([of.topic, of.partition, nodeNames(of.replicas.slice(0, 1)), outcome]);
+      rows.push([
+        partition.topic,
+        partition.partition,
+        nodeNames(partition.replicas.slice(0, 1)),
+        outcome,
+      ]);
     }
     if (proposals.length > 0) return waiting("Some leaders have not been elected yet.", proposals);
     const elected = rows.filter((row) => row[3] === "elected").length;
@@ -239,41 +263,43 @@ function keptPartition({ partitions }: ClusterMetadata, key: PartitionKey): Part
 }
 
 /** The metadata of a Raft group keeps its last leader until another one reports. */
-function hasLeader(metadata: ClusterMetadata, of: PartitionMetadata): boolean {
-  return isAlive(metadata, of.leader) && !lacksQuorum(metadata, of);
+function hasLeader(metadata: ClusterMetadata, partition: PartitionMetadata): boolean {
+  return isAlive(metadata, partition.leader) && !lacksQuorum(metadata, partition);
 }
 
-function lacksQuorum(metadata: ClusterMetadata, of: PartitionMetadata): boolean {
-  return of.group !== 0 && !canCommit(metadata, of, (node) => isAlive(metadata, node));
+function lacksQuorum(metadata: ClusterMetadata, partition: PartitionMetadata): boolean {
+  return (
+    partition.group !== 0 && !canCommit(metadata, partition, (node) => isAlive(metadata, node))
+  );
 }
 
-function preferredStep(metadata: ClusterMetadata, of: PartitionMetadata): ChangeStep {
-  const [preferred] = of.replicas;
-  if (of.leader === preferred && hasLeader(metadata, of)) return done([]);
-  const key = partitionKey(of.topic, of.partition);
-  const command = preferredLeader(metadata, of);
+function preferredStep(metadata: ClusterMetadata, partition: PartitionMetadata): ChangeStep {
+  const [preferred] = partition.replicas;
+  if (partition.leader === preferred && hasLeader(metadata, partition)) return done([]);
+  const key = partitionKey(partition.topic, partition.partition);
+  const command = preferredLeader(metadata, partition);
   if (command === null) {
-    const message = lacksQuorum(metadata, of)
+    const message = lacksQuorum(metadata, partition)
       ? `The Raft group of ${key} has no quorum. Start its replicas.`
       : `n${preferred}, the preferred leader of ${key}, is not in sync or not alive.`;
     return rejected(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, message);
   }
-  if (of.transferee !== preferred)
-    return proposing(`n${preferred} does not lead ${key} yet.`, key, command, of);
-  const message = `n${preferred}, the preferred leader of ${key}, has not taken over from n${of.leader}. It will once it has caught up and can reach the other replicas.`;
+  if (partition.transferee !== preferred)
+    return proposing(`n${preferred} does not lead ${key} yet.`, key, command, partition);
+  const message = `n${preferred}, the preferred leader of ${key}, has not taken over from n${partition.leader}. It will once it has caught up and can reach the other replicas.`;
   return lingering(rejected(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, message));
 }
 
 /** A Raft group never elects uncleanly: without a majority, it has no leader. */
-function uncleanStep(metadata: ClusterMetadata, of: PartitionMetadata): ChangeStep {
-  if (hasLeader(metadata, of)) return done([]);
-  const key = partitionKey(of.topic, of.partition);
-  if (of.group !== 0 && !lacksQuorum(metadata, of)) {
+function uncleanStep(metadata: ClusterMetadata, partition: PartitionMetadata): ChangeStep {
+  if (hasLeader(metadata, partition)) return done([]);
+  const key = partitionKey(partition.topic, partition.partition);
+  if (partition.group !== 0 && !lacksQuorum(metadata, partition)) {
     const message = `The Raft group of ${key} has not elected a leader. Check the network between its replicas.`;
     return lingering(rejected(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, message));
   }
-  const command = forcedLeader(metadata, of);
-  if (command !== null) return proposing(`${key} has no leader yet.`, key, command, of);
+  const command = forcedLeader(metadata, partition);
+  if (command !== null) return proposing(`${key} has no leader yet.`, key, command, partition);
   const message = `Too few replicas of ${key} are alive to elect a leader.`;
   return rejected(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, message);
 }

@@ -199,9 +199,9 @@ function listNodes({ metadata, controller, confState, listener }: KnownCluster):
     for (const node of replicas) keeps.set(node, (keeps.get(node) ?? 0) + 1);
   }
   const nodes = [...metadata.nodes.values()].sort((a, b) => a.node - b.node);
-  const rows = nodes.map((of) => {
-    const { node, state, isFenced, brokerEpoch, generation } = of;
-    const address = advertisedAddress(of, listener);
+  const rows = nodes.map((nodeMetadata) => {
+    const { node, state, isFenced, brokerEpoch, generation } = nodeMetadata;
+    const address = advertisedAddress(nodeMetadata, listener);
     const isVoter = confState.voters.includes(node);
     const role = isVoter ? "voter" : confState.learners.includes(node) ? "learner" : "none";
     const condition = state === "member" ? (isFenced ? "fenced" : "alive") : state;
@@ -213,9 +213,9 @@ function listNodes({ metadata, controller, confState, listener }: KnownCluster):
 }
 
 function listPartitions(metadata: ClusterMetadata, topic: string | null): ChangeStep {
-  const rows = ofTopic(metadata, topic).map((of) => [
-    ...summary(metadata, of),
-    conditionOf(metadata, of),
+  const rows = ofTopic(metadata, topic).map((partition) => [
+    ...summary(metadata, partition),
+    conditionOf(metadata, partition),
   ]);
   const facts: AdminResult["facts"][number][] = [];
   const known = topic === null ? undefined : metadata.topics.get(topic);
@@ -245,33 +245,35 @@ export function configFacts(config: Partial<TopicConfig>): AdminResult["facts"] 
 }
 
 function partitionInfo(metadata: ClusterMetadata, topic: string, partition: number): ChangeStep {
-  const of = metadata.partitions.get(partitionKey(topic, partition));
-  if (of === undefined) {
+  const partitionMetadata = metadata.partitions.get(partitionKey(topic, partition));
+  if (partitionMetadata === undefined) {
     const message = `Partition ${partition} of topic ${topic} does not exist.`;
     return rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
   }
-  const { leader, leaderEpoch, partitionEpoch, group, addingReplicas, removingReplicas } = of;
+  const { leader, leaderEpoch, partitionEpoch, group, addingReplicas, removingReplicas } =
+    partitionMetadata;
   const facts = [
     { name: "topic", value: topic },
     { name: "partition", value: partition },
     { name: "mode", value: group === 0 ? "isr" : `raft, group ${group}` },
-    { name: "state", value: conditionOf(metadata, of) },
+    { name: "state", value: conditionOf(metadata, partitionMetadata) },
     { name: "leader", value: nodeNameOrNone(leader) },
     { name: "leader epoch", value: leaderEpoch },
     { name: "partition epoch", value: partitionEpoch },
-    { name: "min ISR", value: neededInSync(metadata, of) },
+    { name: "min ISR", value: neededInSync(metadata, partitionMetadata) },
   ];
-  if (of.eligible !== undefined) facts.push({ name: "eligible", value: nodeNames(of.eligible) });
-  const awaited = awaitedByMove(metadata, of);
+  if (partitionMetadata.eligible !== undefined)
+    facts.push({ name: "eligible", value: nodeNames(partitionMetadata.eligible) });
+  const awaited = awaitedByMove(metadata, partitionMetadata);
   if (awaited !== null) facts.push({ name: "waiting for", value: awaited });
-  const rows = of.replicas.map((node) => {
+  const rows = partitionMetadata.replicas.map((node) => {
     const role = node === leader ? "leader" : "follower";
     const isMoving = removingReplicas.includes(node)
       ? "going"
       : addingReplicas.includes(node)
         ? "coming"
         : "";
-    const isInSync = inSyncOf(metadata, of).includes(node) ? "yes" : "no";
+    const isInSync = inSyncOf(metadata, partitionMetadata).includes(node) ? "yes" : "no";
     return [nodeNameOrNone(node), role, isInSync, isAlive(metadata, node) ? "yes" : "no", isMoving];
   });
   return done(facts, ["replica", "role", "in sync", "alive", "moving"], rows);
@@ -281,17 +283,19 @@ function partitionInfo(metadata: ClusterMetadata, topic: string, partition: numb
 function isrStatus(metadata: ClusterMetadata, topic: string | null): ChangeStep {
   const partitions = ofTopic(metadata, topic);
   const hasEligible = partitions.some(({ eligible }) => eligible !== undefined);
-  const rows = partitions.flatMap((of) => {
-    const condition = conditionOf(metadata, of);
+  const rows = partitions.flatMap((partition) => {
+    const condition = conditionOf(metadata, partition);
     if (condition === "whole") return [];
-    const missing = of.replicas.filter((node) => !inSyncOf(metadata, of).includes(node));
+    const missing = partition.replicas.filter(
+      (node) => !inSyncOf(metadata, partition).includes(node),
+    );
     const row = [
-      ...summary(metadata, of),
+      ...summary(metadata, partition),
       nodeNames(missing),
-      neededInSync(metadata, of),
+      neededInSync(metadata, partition),
       condition,
     ];
-    return [hasEligible ? [...row, nodeNames(of.eligible ?? [])] : row];
+    return [hasEligible ? [...row, nodeNames(partition.eligible ?? [])] : row];
   });
   const columns = [...SUMMARY_COLUMNS, "out of sync", "min ISR", "state"];
   if (hasEligible) columns.push("eligible");
@@ -300,15 +304,18 @@ function isrStatus(metadata: ClusterMetadata, topic: string | null): ChangeStep 
 
 const SUMMARY_COLUMNS = ["topic", "partition", "leader", "leader epoch", "replicas", "ISR"];
 
-function summary(metadata: ClusterMetadata, of: PartitionMetadata): (string | number)[] {
-  const { topic, partition, leader, leaderEpoch, replicas } = of;
+function summary(
+  metadata: ClusterMetadata,
+  partitionMetadata: PartitionMetadata,
+): (string | number)[] {
+  const { topic, partition, leader, leaderEpoch, replicas } = partitionMetadata;
   return [
     topic,
     partition,
     nodeNameOrNone(leader),
     leaderEpoch,
     nodeNames(replicas),
-    nodeNames(inSyncOf(metadata, of)),
+    nodeNames(inSyncOf(metadata, partitionMetadata)),
   ];
 }
 
@@ -318,8 +325,8 @@ function conditionCounts(metadata: ClusterMetadata, topic: string | null): Admin
     ["under min ISR", 0],
     ["offline", 0],
   ]);
-  for (const of of ofTopic(metadata, topic)) {
-    const condition = conditionOf(metadata, of);
+  for (const partition of ofTopic(metadata, topic)) {
+    const condition = conditionOf(metadata, partition);
     const count = counts.get(condition);
     if (count !== undefined) counts.set(condition, count + 1);
   }
@@ -328,31 +335,37 @@ function conditionCounts(metadata: ClusterMetadata, topic: string | null): Admin
 
 /** Sorted by topic and partition. */
 function ofTopic({ partitions }: ClusterMetadata, topic: string | null): PartitionMetadata[] {
-  const selected = [...partitions.values()].filter((of) => topic === null || of.topic === topic);
+  const selected = [...partitions.values()].filter(
+    (partition) => topic === null || partition.topic === topic,
+  );
   return selected.sort((a, b) =>
     a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
   );
 }
 
-function conditionOf(metadata: ClusterMetadata, of: PartitionMetadata): Condition {
+function conditionOf(metadata: ClusterMetadata, partition: PartitionMetadata): Condition {
   // An idle ISR keeps a replica whose disk is full.
-  const inSync = inSyncOf(metadata, of).filter((node) => !hasFullDisk(metadata, node));
-  if (of.group === 0) {
-    if (of.leader === NO_NODE) return "offline";
-    if (inSync.length < neededInSync(metadata, of)) return "under min ISR";
+  const inSync = inSyncOf(metadata, partition).filter((node) => !hasFullDisk(metadata, node));
+  if (partition.group === 0) {
+    if (partition.leader === NO_NODE) return "offline";
+    if (inSync.length < neededInSync(metadata, partition)) return "under min ISR";
   } else {
-    if (!canCommit(metadata, of, (node) => isAlive(metadata, node))) return "offline";
-    if (!canCommit(metadata, of, (node) => inSync.includes(node))) return "under min ISR";
+    if (!canCommit(metadata, partition, (node) => isAlive(metadata, node))) return "offline";
+    if (!canCommit(metadata, partition, (node) => inSync.includes(node))) return "under min ISR";
   }
   // During a move, a Raft group may have more voters than original replicas.
-  if (inSync.length < Math.max(originOf(of).length, of.isr.length)) return "under-replicated";
-  return isReassigning(of) ? "being moved" : "whole";
+  if (inSync.length < Math.max(originOf(partition).length, partition.isr.length))
+    return "under-replicated";
+  return isReassigning(partition) ? "being moved" : "whole";
 }
 
 /** A Raft group needs a quorum instead of the minimum ISR. */
-function neededInSync(metadata: ClusterMetadata, of: PartitionMetadata): number {
-  const { topic, group } = of;
+function neededInSync(metadata: ClusterMetadata, partition: PartitionMetadata): number {
+  const { topic, group } = partition;
   if (group !== 0)
-    return Math.max(...votersOf(metadata, of).map(({ length }) => majorityOf(length)));
-  return minIsrOf(required(metadata.topics.get(topic), "A partition must have a topic."), of);
+    return Math.max(...votersOf(metadata, partition).map(({ length }) => majorityOf(length)));
+  return minIsrOf(
+    required(metadata.topics.get(topic), "A partition must have a topic."),
+    partition,
+  );
 }

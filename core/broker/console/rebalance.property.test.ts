@@ -56,9 +56,13 @@ function metadataOf({ nodeCount, assignment }: Placement): ClusterMetadata {
 /** Completes all moves, with all replicas in sync. */
 function execute(before: ClusterMetadata): ClusterMetadata {
   let metadata = before;
-  for (const { of, replicas } of planRebalance(before)) {
-    const key = partitionKey(of.topic, of.partition);
-    metadata = applyAll(metadata, { kind: "reassignPartition", ...seenEpochs(of), replicas });
+  for (const { partition, replicas } of planRebalance(before)) {
+    const key = partitionKey(partition.topic, partition.partition);
+    metadata = applyAll(metadata, {
+      kind: "reassignPartition",
+      ...seenEpochs(partition),
+      replicas,
+    });
     const moving = metadata.partitions.get(key)!;
     if (moving.addingReplicas.length === 0) continue;
     const isr = moving.replicas.filter((node) => isMember(metadata, node));
@@ -197,7 +201,7 @@ function rebalanced({ nodes, racks, fenced }: RackedBrokers, assignment: Assignm
   const placed = inRacks(metadataOf({ nodeCount: nodes.length, assignment }), racks);
   const after = [...assignment];
   const moves = planRebalance(fenced.reduce((state, node) => fence(state, node), placed));
-  for (const { of, replicas } of moves) after[of.partition] = replicas;
+  for (const { partition, replicas } of moves) after[partition.partition] = replicas;
   return after;
 }
 

@@ -8,7 +8,7 @@ import type { Edit, Replicas } from "./layout.ts";
 
 /** A partition's new replicas, with the preferred leader first. */
 export interface Move {
-  readonly of: PartitionMetadata;
+  readonly partition: PartitionMetadata;
   readonly replicas: readonly NodeId[];
 }
 
@@ -23,26 +23,30 @@ export interface Move {
  * The last two never crowd a rack, and never raise the most leaderships that one node inherits from another.
  */
 export function planRebalance(metadata: ClusterMetadata): Move[] {
-  const plan = new Map([...metadata.partitions.values()].map((of) => [of, [...targetOf(of)]]));
+  const plan = new Map(
+    [...metadata.partitions.values()].map((partition) => [partition, [...targetOf(partition)]]),
+  );
   const layout = new Layout(metadata, [...plan.values()]);
-  for (const [of, replicas] of plan) {
+  for (const [partition, replicas] of plan) {
     if (replaceLost(metadata, layout, replicas)) relieveRacks(layout, replicas);
-    else plan.delete(of);
+    else plan.delete(partition);
   }
   const lists = [...plan.values()];
   const balancing = new Balancing(new Layout(metadata, lists));
   // Progress toward one goal can unblock another.
   while (balancing.round(lists));
   return [...plan]
-    .filter(([of, replicas]) => targetOf(of).join() !== replicas.join())
-    .map(([of, replicas]) => ({ of, replicas }));
+    .filter(([partition, replicas]) => targetOf(partition).join() !== replicas.join())
+    .map(([partition, replicas]) => ({ partition, replicas }));
 }
 
 /** The partitions that have two more replicas in one rack than in another, which has a live node to spare. */
 export function crowdedPartitions(metadata: ClusterMetadata): PartitionMetadata[] {
   const alive = aliveIds(metadata);
   const rackOf = (node: NodeId): string | undefined => metadata.nodes.get(node)?.rack;
-  return [...metadata.partitions.values()].filter((of) => isCrowded(targetOf(of), alive, rackOf));
+  return [...metadata.partitions.values()].filter((partition) =>
+    isCrowded(targetOf(partition), alive, rackOf),
+  );
 }
 
 /** Returns false if there are too few nodes, in which case the partition is left unchanged. */

@@ -97,10 +97,14 @@ export function createPartitions(
     }
     const added: PartitionMetadata[] = [];
     for (let partition = first.partitionCount; partition < partitionCount; partition++) {
-      const of = metadata.partitions.get(partitionKey(topic, partition));
-      if (of === undefined || !isAlive(metadata, of.leader) || isElectingFirstLeader(metadata, of))
+      const partitionMetadata = metadata.partitions.get(partitionKey(topic, partition));
+      if (
+        partitionMetadata === undefined ||
+        !isAlive(metadata, partitionMetadata.leader) ||
+        isElectingFirstLeader(metadata, partitionMetadata)
+      )
         return waiting(`Partition ${partition} has no leader yet.`);
-      added.push(of);
+      added.push(partitionMetadata);
     }
     return done([
       { name: "topic", value: topic },

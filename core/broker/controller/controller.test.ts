@@ -22,8 +22,10 @@ function epochs({ metadata }: TestControllers): string {
 }
 
 function partition({ metadata }: TestControllers, topic: string, number: number): string {
-  const of = metadata.partitions.get(partitionKey(topic, number));
-  return of === undefined ? "none" : `${of.leader}/${of.leaderEpoch} of ${of.isr.join()}`;
+  const partition = metadata.partitions.get(partitionKey(topic, number));
+  return partition === undefined
+    ? "none"
+    : `${partition.leader}/${partition.leaderEpoch} of ${partition.isr.join()}`;
 }
 
 function topicResult({ response }: PendingResponse) {

@@ -162,8 +162,9 @@ export class Controller {
     const { nodes, topics, partitions, dynamicConfigs } = this.#noted;
     this.#noted = metadata;
     const examine = (key: PartitionKey): void => {
-      const of = metadata.partitions.get(key);
-      if (of !== undefined && nextForPartition(metadata, of) !== null) this.#unsettled.add(key);
+      const partition = metadata.partitions.get(key);
+      if (partition !== undefined && nextForPartition(metadata, partition) !== null)
+        this.#unsettled.add(key);
       else this.#unsettled.delete(key);
     };
     for (const [name, , topic] of changedRows(topics, metadata.topics)) {
@@ -192,16 +193,21 @@ export class Controller {
     const { isApplied } = metadataLog;
     let proposalsLeft = CREATIONS_IN_FLIGHT_MAX;
     for (const name of this.#minIsrUnchecked) {
-      const of = metadata.topics.get(name);
-      const update = of && minIsrUpdate(metadata, of, config);
+      const topic = metadata.topics.get(name);
+      const update = topic && minIsrUpdate(metadata, topic, config);
       if (!update) {
         this.#minIsrUnchecked.delete(name);
         continue;
       }
       this.#isWaiting = true;
       if (!isApplied || proposalsLeft-- === 0) return;
-      const command = { kind: "alterTopic", topic: name, topicId: of.topicId, ...update } as const;
-      this.#propose(`min ISR ${name}`, command, of);
+      const command = {
+        kind: "alterTopic",
+        topic: name,
+        topicId: topic.topicId,
+        ...update,
+      } as const;
+      this.#propose(`min ISR ${name}`, command, topic);
     }
   }
 
@@ -332,20 +338,20 @@ export class Controller {
   /**
    * Registers, fences or unfences a broker when its session differs from the committed metadata.
    */
-  #updateBroker(of: NodeMetadata): void {
-    const { node, brokerEpoch, incarnation, isFenced } = of;
-    if (of.state === "removed") return;
+  #updateBroker(nodeMetadata: NodeMetadata): void {
+    const { node, brokerEpoch, incarnation, isFenced } = nodeMetadata;
+    if (nodeMetadata.state === "removed") return;
     const session = this.#sessions.get(node) ?? this.#openSession(node, isFenced);
-    if (!this.#updateListeners(of, session)) return;
+    if (!this.#updateListeners(nodeMetadata, session)) return;
     if (session.incarnation > incarnation) {
       const { incarnation: registered, place } = session;
       const command = { kind: "registerBroker", node, incarnation: registered, ...place } as const;
-      this.#propose(`broker ${node}.${registered}`, command, of);
+      this.#propose(`broker ${node}.${registered}`, command, nodeMetadata);
     } else if (session.hasEnded && !isFenced) {
       // lesson two-kinds-of-leader
-      this.#propose(`fence ${node}`, { kind: "fenceBroker", node, brokerEpoch }, of);
+      this.#propose(`fence ${node}`, { kind: "fenceBroker", node, brokerEpoch }, nodeMetadata);
     } else if (isFenced && !session.hasEnded) {
-      this.#propose(`unfence ${node}`, { kind: "unfenceBroker", node, brokerEpoch }, of);
+      this.#propose(`unfence ${node}`, { kind: "unfenceBroker", node, brokerEpoch }, nodeMetadata);
     }
   }
 
@@ -353,11 +359,11 @@ export class Controller {
    * Proposes a broker's listeners before its registration, after which it serves clients. Returns false while the
    * registration must wait for the metadata version of a new cluster.
    */
-  #updateListeners(of: NodeMetadata, { listeners, incarnation }: Session): boolean {
-    if (listeners === undefined || listeners === (of.listeners ?? "")) return true;
-    const command = { kind: "advertiseListeners", node: of.node, listeners } as const;
+  #updateListeners(nodeMetadata: NodeMetadata, { listeners, incarnation }: Session): boolean {
+    if (listeners === undefined || listeners === (nodeMetadata.listeners ?? "")) return true;
+    const command = { kind: "advertiseListeners", node: nodeMetadata.node, listeners } as const;
     if (mayPropose(this.#metadata, command)) {
-      this.#propose(`listeners ${of.node}.${incarnation}`, command, of);
+      this.#propose(`listeners ${nodeMetadata.node}.${incarnation}`, command, nodeMetadata);
       return true;
     }
     const holdsVersionBack = ({ node, state, isReplacing, isFenced }: NodeMetadata): boolean => {
@@ -406,19 +412,21 @@ export class Controller {
     return members.every((node) => (nodes.get(node)?.brokerEpoch ?? 0) > 0 || !this.isAlive(node));
   }
 
-  #electLeader(of: PartitionMetadata): void {
-    const command = nextForPartition(this.#metadata, of);
+  #electLeader(partitionMetadata: PartitionMetadata): void {
+    const command = nextForPartition(this.#metadata, partitionMetadata);
     if (command === null) return;
     // The fenced followers may have the only remaining records, so they must stay electable.
-    if (command.kind === "updateIsr" && this.#lostDisks.has(of.leader)) return;
-    const { topic, partition } = of;
-    if (!this.#propose(partitionKey(topic, partition), command, of)) return;
+    if (command.kind === "updateIsr" && this.#lostDisks.has(partitionMetadata.leader)) return;
+    const { topic, partition } = partitionMetadata;
+    if (!this.#propose(partitionKey(topic, partition), command, partitionMetadata)) return;
     if (command.kind === "setPartitionLeader") {
-      const cause = of.eligible?.includes(command.leader) ? "eligible" : "leaderLost";
-      this.#context.out.event(leaderProposed(of.leader, command, cause));
+      const cause = partitionMetadata.eligible?.includes(command.leader)
+        ? "eligible"
+        : "leaderLost";
+      this.#context.out.event(leaderProposed(partitionMetadata.leader, command, cause));
     } else if (command.kind === "updateIsr") {
       const { isr } = command;
-      const ended = of.isr.filter((id) => !isr.includes(id)).map((id) => `n${id}`);
+      const ended = partitionMetadata.isr.filter((id) => !isr.includes(id)).map((id) => `n${id}`);
       const reason = `the broker session expired for ${ended.join(" and ")}`;
       this.#context.out.event({
         kind: "isrProposed",
@@ -439,16 +447,20 @@ export class Controller {
     const metadata = this.#metadata;
     if (metadata === this.#seenBalanced) return;
     let count = 0;
-    for (const of of metadata.partitions.values()) {
-      const command = preferredLeader(metadata, of);
-      if (command === null || command.leader === of.transferee) continue;
+    for (const partition of metadata.partitions.values()) {
+      const command = preferredLeader(metadata, partition);
+      if (command === null || command.leader === partition.transferee) continue;
       if (++count > PROPOSALS_PER_STEP_MAX) {
         this.#preferredLeadersAtUs = clock.nowUs;
         return;
       }
-      const isProposed = this.#propose(partitionKey(of.topic, of.partition), command, of);
+      const isProposed = this.#propose(
+        partitionKey(partition.topic, partition.partition),
+        command,
+        partition,
+      );
       if (isProposed && command.kind === "setPartitionLeader")
-        this.#context.out.event(leaderProposed(of.leader, command, "preferred"));
+        this.#context.out.event(leaderProposed(partition.leader, command, "preferred"));
     }
     if (count === 0) this.#seenBalanced = metadata;
   }

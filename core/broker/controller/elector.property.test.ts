@@ -22,10 +22,12 @@ const anyChange: fc.Arbitrary<ClusterChange> = fc.oneof(
   fc
     .record({ topic: fc.constantFrom(...TOPICS), members: fc.subarray(NODES) })
     .map(({ topic, members }): ClusterChange => ({ nodes, partitions }) => {
-      const of = partitions.get(partitionKey(topic, 0))!;
-      const isr = of.replicas.filter((id) => id === of.leader || members.includes(id));
+      const partition = partitions.get(partitionKey(topic, 0))!;
+      const isr = partition.replicas.filter(
+        (id) => id === partition.leader || members.includes(id),
+      );
       const brokerEpochs = isr.map((id) => nodes.get(id)!.brokerEpoch);
-      return { kind: "updateIsr", ...seenEpochs(of), isr, brokerEpochs };
+      return { kind: "updateIsr", ...seenEpochs(partition), isr, brokerEpochs };
     }),
   fc
     .record({
@@ -33,8 +35,8 @@ const anyChange: fc.Arbitrary<ClusterChange> = fc.oneof(
       replicas: fc.shuffledSubarray(NODES, { minLength: 3, maxLength: 3 }),
     })
     .map(({ topic, replicas }): ClusterChange => ({ partitions }) => {
-      const of = partitions.get(partitionKey(topic, 0))!;
-      return { kind: "reassignPartition", ...seenEpochs(of), replicas };
+      const partition = partitions.get(partitionKey(topic, 0))!;
+      return { kind: "reassignPartition", ...seenEpochs(partition), replicas };
     }),
   fc.record({ id: node }).map(({ id }): ClusterChange => ({ nodes }) => {
     const { incarnation } = nodes.get(id)!;
@@ -55,7 +57,7 @@ function settle(before: ClusterMetadata): ClusterMetadata {
   let metadata = before;
   for (let round = 0; round < 10; round++) {
     const commands = [...metadata.partitions.values()].flatMap(
-      (of) => nextForPartition(metadata, of) ?? [],
+      (partition) => nextForPartition(metadata, partition) ?? [],
     );
     if (commands.length === 0) return metadata;
     for (const command of commands) {
@@ -67,20 +69,20 @@ function settle(before: ClusterMetadata): ClusterMetadata {
   throw new Error("the elector does not converge");
 }
 
-function expectGood(metadata: ClusterMetadata, of: PartitionMetadata): void {
+function expectGood(metadata: ClusterMetadata, partition: PartitionMetadata): void {
   const alive = (id: PartitionMetadata["leader"]): boolean => isAlive(metadata, id);
-  const isUnclean = metadata.topics.get(of.topic)!.config.uncleanLeaderElection;
-  if (of.leader === NO_NODE) {
-    expect(of.isr.some(alive)).toBe(false);
-    if (isUnclean) expect(of.replicas.some(alive)).toBe(false);
+  const isUnclean = metadata.topics.get(partition.topic)!.config.uncleanLeaderElection;
+  if (partition.leader === NO_NODE) {
+    expect(partition.isr.some(alive)).toBe(false);
+    if (isUnclean) expect(partition.replicas.some(alive)).toBe(false);
     return;
   }
-  expect(alive(of.leader)).toBe(true);
-  expect(of.isr.every(alive)).toBe(true);
-  const isMoved = of.replicas
-    .filter((id) => !of.removingReplicas.includes(id))
-    .every((id) => of.isr.includes(id));
-  expect(of.addingReplicas.length > 0 && isMoved).toBe(false);
+  expect(alive(partition.leader)).toBe(true);
+  expect(partition.isr.every(alive)).toBe(true);
+  const isMoved = partition.replicas
+    .filter((id) => !partition.removingReplicas.includes(id))
+    .every((id) => partition.isr.includes(id));
+  expect(partition.addingReplicas.length > 0 && isMoved).toBe(false);
 }
 
 test("the elector chooses the best possible leader after any sequence of failures", () => {
@@ -113,15 +115,19 @@ test("leadership returns to the preferred replica only if no record would be los
       let metadata = settle(start);
       for (const change of changes) {
         metadata = settle(applyCommand(metadata, change(metadata)).state);
-        for (const of of metadata.partitions.values()) {
-          const command = preferredLeader(metadata, of);
-          const preferred = of.replicas[0]!;
-          const canLead = of.isr.includes(preferred) && isAlive(metadata, preferred);
-          expect(command !== null).toBe(of.group === 0 && canLead && of.leader !== preferred);
+        for (const partition of metadata.partitions.values()) {
+          const command = preferredLeader(metadata, partition);
+          const preferred = partition.replicas[0]!;
+          const canLead = partition.isr.includes(preferred) && isAlive(metadata, preferred);
+          expect(command !== null).toBe(
+            partition.group === 0 && canLead && partition.leader !== preferred,
+          );
           if (command === null) continue;
           const { state, noOpReason } = applyCommand(metadata, command);
           expect(noOpReason).toBe(null);
-          expect(state.partitions.get(partitionKey(of.topic, of.partition))!.isr).toEqual(of.isr);
+          expect(
+            state.partitions.get(partitionKey(partition.topic, partition.partition))!.isr,
+          ).toEqual(partition.isr);
           metadata = state;
         }
       }

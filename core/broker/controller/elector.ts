@@ -20,49 +20,50 @@ import { canCommit } from "../../metadata/majority.ts";
  */
 export function nextForPartition(
   metadata: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
 ): SetPartitionLeader | UpdateIsr | CompleteReassignment | null {
-  if (of.group !== 0) return null;
-  if (!isAlive(metadata, of.leader)) return nextLeader(metadata, of);
-  return withoutFencedReplicas(metadata, of) ?? finishedReassignment(metadata, of);
+  if (partition.group !== 0) return null;
+  if (!isAlive(metadata, partition.leader)) return nextLeader(metadata, partition);
+  return withoutFencedReplicas(metadata, partition) ?? finishedReassignment(metadata, partition);
 }
 
 /** Moves leadership back to the first replica if that replica is alive and in the ISR. */
 export function preferredLeader(
   metadata: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
 ): SetPartitionLeader | TransferLeadership | null {
-  const preferred = of.replicas[0];
-  if (preferred === undefined || preferred === of.leader) return null;
-  if (!inSyncOf(metadata, of).includes(preferred) || !isAlive(metadata, preferred)) return null;
-  if (of.group === 0) return leadBy(of, preferred, false);
-  if (!canCommit(metadata, of, (node) => isAlive(metadata, node))) return null;
-  return { kind: "transferLeadership", ...seenEpochs(of), leader: preferred };
+  const preferred = partition.replicas[0];
+  if (preferred === undefined || preferred === partition.leader) return null;
+  if (!inSyncOf(metadata, partition).includes(preferred) || !isAlive(metadata, preferred))
+    return null;
+  if (partition.group === 0) return leadBy(partition, preferred, false);
+  if (!canCommit(metadata, partition, (node) => isAlive(metadata, node))) return null;
+  return { kind: "transferLeadership", ...seenEpochs(partition), leader: preferred };
 }
 
 /** Elects any live replica of an offline partition, whether or not its topic allows unclean elections. */
 export function forcedLeader(
   metadata: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
 ): SetPartitionLeader | null {
-  const alive = of.replicas.filter((replica) => isAlive(metadata, replica));
-  if (of.group !== 0 || alive.length === 0) return null;
-  const successor = cleanSuccessor(of, alive);
-  if (successor !== undefined) return leadBy(of, successor, false);
+  const alive = partition.replicas.filter((replica) => isAlive(metadata, replica));
+  if (partition.group !== 0 || alive.length === 0) return null;
+  const successor = cleanSuccessor(partition, alive);
+  if (successor !== undefined) return leadBy(partition, successor, false);
   const unclean = required(
-    uncleanSuccessor(of, alive),
+    uncleanSuccessor(partition, alive),
     "An unclean election must choose a live replica.",
   );
-  return { ...leadBy(of, unclean, true), isForced: true };
+  return { ...leadBy(partition, unclean, true), isForced: true };
 }
 
 /** The command that starts a new leader epoch. */
 export function leadBy(
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   leader: NodeId,
   unclean: boolean,
 ): SetPartitionLeader {
-  return { kind: "setPartitionLeader", ...seenEpochs(of), leader, unclean };
+  return { kind: "setPartitionLeader", ...seenEpochs(partition), leader, unclean };
 }
 
 /**
@@ -81,13 +82,22 @@ function nextLeader(metadata: ClusterMetadata, of: PartitionMetadata): SetPartit
   return of.leader === NO_NODE ? null : leadBy(of, NO_NODE, false);
 }
 
-function cleanSuccessor(of: PartitionMetadata, alive: readonly NodeId[]): NodeId | undefined {
-  return electFromIsr(alive, of.isr) ?? alive.find((replica) => of.eligible?.includes(replica));
+function cleanSuccessor(
+  partition: PartitionMetadata,
+  alive: readonly NodeId[],
+): NodeId | undefined {
+  return (
+    electFromIsr(alive, partition.isr) ??
+    alive.find((replica) => partition.eligible?.includes(replica))
+  );
 }
 
 /** A replica that a reassignment has just added has the fewest records, so it is the last choice. */
-function uncleanSuccessor(of: PartitionMetadata, alive: readonly NodeId[]): NodeId | undefined {
-  return alive.find((replica) => !of.addingReplicas.includes(replica)) ?? alive[0];
+function uncleanSuccessor(
+  partition: PartitionMetadata,
+  alive: readonly NodeId[],
+): NodeId | undefined {
+  return alive.find((replica) => !partition.addingReplicas.includes(replica)) ?? alive[0];
 }
 
 /** The first live replica that has every committed record; undefined if there is none. */
@@ -98,34 +108,39 @@ function electFromIsr(alive: readonly NodeId[], isr: readonly NodeId[]): NodeId 
 /**
  * Removes fenced brokers from the ISR, so that the high watermark does not wait for them (KIP-841).
  */
-function withoutFencedReplicas(metadata: ClusterMetadata, of: PartitionMetadata): UpdateIsr | null {
-  if (of.isr.every((node) => isAlive(metadata, node))) return null;
+function withoutFencedReplicas(
+  metadata: ClusterMetadata,
+  partition: PartitionMetadata,
+): UpdateIsr | null {
+  if (partition.isr.every((node) => isAlive(metadata, node))) return null;
   return smallerIsr(
     metadata,
-    of,
-    of.isr.filter((node) => isAlive(metadata, node)),
+    partition,
+    partition.isr.filter((node) => isAlive(metadata, node)),
   );
 }
 
 /** The command that shrinks the ISR to these replicas. */
 export function smallerIsr(
   metadata: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   isr: readonly NodeId[],
 ): UpdateIsr {
   const brokerEpochs = isr.map((node) => metadata.nodes.get(node)?.brokerEpoch ?? 0);
   return {
     kind: "updateIsr",
-    ...seenEpochs(of),
+    ...seenEpochs(partition),
     isr,
     brokerEpochs,
-    ...keptEligible(metadata, of, isr),
+    ...keptEligible(metadata, partition, isr),
   };
 }
 
 function finishedReassignment(
   metadata: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
 ): CompleteReassignment | null {
-  return isReassigned(metadata, of) ? { kind: "completeReassignment", ...seenEpochs(of) } : null;
+  return isReassigned(metadata, partition)
+    ? { kind: "completeReassignment", ...seenEpochs(partition) }
+    : null;
 }

@@ -171,28 +171,32 @@ export class Members {
   }
 
   /** Proposes the next Raft membership change that a node's committed state requires. */
-  #changeMembership(of: NodeMetadata): void {
-    const { node, state } = of;
+  #changeMembership(nodeMetadata: NodeMetadata): void {
+    const { node, state } = nodeMetadata;
     if (state === "member") return;
     const role = this.#roleOf(node);
     if (state === "removed") {
-      if (role !== "none") this.#change("ConfChangeRemoveNode", of);
+      if (role !== "none") this.#change("ConfChangeRemoveNode", nodeMetadata);
     } else if (role === "none") {
-      this.#change("ConfChangeAddLearnerNode", of);
+      this.#change("ConfChangeAddLearnerNode", nodeMetadata);
     } else if (role === "learner") {
       if (this.#isHeld(node) || !this.#hasCaughtUp(node)) return;
       const isLeaving = this.#expectedMetadata().nodes.get(node)?.state === "removed";
       if (isLeaving) return;
-      if (isObserver(this.#context.config, node)) this.#makeMember(of);
-      else this.#change("ConfChangeAddNode", of);
+      if (isObserver(this.#context.config, node)) this.#makeMember(nodeMetadata);
+      else this.#change("ConfChangeAddNode", nodeMetadata);
     } else {
-      this.#makeMember(of);
+      this.#makeMember(nodeMetadata);
     }
   }
 
-  #makeMember(of: NodeMetadata): void {
-    const { node, address, generation } = of;
-    this.#proposer.propose(`member ${node}`, { kind: "addNode", node, address, generation }, of);
+  #makeMember(nodeMetadata: NodeMetadata): void {
+    const { node, address, generation } = nodeMetadata;
+    this.#proposer.propose(
+      `member ${node}`,
+      { kind: "addNode", node, address, generation },
+      nodeMetadata,
+    );
   }
 
   #roleOf(node: NodeId): "voter" | "learner" | "none" {

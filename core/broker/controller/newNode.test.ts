@@ -86,8 +86,8 @@ describe("a new node", () => {
         awaitResponse(cluster, cluster.administer(cluster.controller.id, command)).errorCode,
       ).toBe(0);
       cluster.runUntil(() => {
-        const of = cluster.controller.metadata.partitions.get("orders-0")!;
-        return of.addingReplicas.length === 0 && of.replicas.join() === ids.join();
+        const partition = cluster.controller.metadata.partitions.get("orders-0")!;
+        return partition.addingReplicas.length === 0 && partition.replicas.join() === ids.join();
       });
     };
     move(4, 2, 3);

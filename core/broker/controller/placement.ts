@@ -77,9 +77,9 @@ export class Placement {
   #assigned(topic: string): NodeId[][] {
     const lists: NodeId[][] = [];
     for (;;) {
-      const of = this.#metadata.partitions.get(partitionKey(topic, lists.length));
-      if (of === undefined) return lists;
-      lists.push([...targetOf(of)]);
+      const partition = this.#metadata.partitions.get(partitionKey(topic, lists.length));
+      if (partition === undefined) return lists;
+      lists.push([...targetOf(partition)]);
     }
   }
 

@@ -192,10 +192,10 @@ function creationResult(
   }
   topic.isCommitted = true;
   for (; topic.nextPartition < spec.partitionCount; topic.nextPartition++) {
-    const of = metadata.partitions.get(partitionKey(spec.topic, topic.nextPartition));
-    if (of === undefined || !isAlive(metadata, of.leader)) return null;
+    const partition = metadata.partitions.get(partitionKey(spec.topic, topic.nextPartition));
+    if (partition === undefined || !isAlive(metadata, partition.leader)) return null;
     // A group that starts as in the paper leaves its first election to the timers, or to the user.
-    if (partitionVoters === undefined && isElectingFirstLeader(metadata, of)) return null;
+    if (partitionVoters === undefined && isElectingFirstLeader(metadata, partition)) return null;
   }
   return { spec, topicId };
 }

@@ -39,8 +39,8 @@ export class GroupLeadership {
   }
 
   /** The command that records this node's leadership and the group's voters; null if the metadata is up to date. */
-  dueReport(metadata: ClusterMetadata, of: PartitionMetadata): ReportPartitionLeader | null {
-    const known = metadata.partitions.get(partitionKey(of.topic, of.partition));
+  dueReport(metadata: ClusterMetadata, partition: PartitionMetadata): ReportPartitionLeader | null {
+    const known = metadata.partitions.get(partitionKey(partition.topic, partition.partition));
     if (known === undefined) return null;
     return dueReport(metadata, known, this.#loop, this.#lag.lagging ?? known.lagging ?? []);
   }
@@ -48,7 +48,7 @@ export class GroupLeadership {
   /** Once per election timeout, finds the voters that are behind. Returns true if they may have to be reported. */
   watchVoters(
     metadata: ClusterMetadata,
-    of: PartitionMetadata,
+    partition: PartitionMetadata,
     logEndOffset: Offset,
     nowUs: number,
     { tickUs, electionTicks }: BrokerConfig,
@@ -58,9 +58,9 @@ export class GroupLeadership {
     if (nowUs - lag.sampledAtUs < electionTicks * tickUs) return false;
     // In Manual mode no voter is late, so only a change of members needs samples.
     if (isManual && this.areMembersCurrent) return false;
-    if (!isManual) lag.measure(raft, metadata, of);
+    if (!isManual) lag.measure(raft, metadata, partition);
     lag.sample(raft.commit, logEndOffset, nowUs);
-    return (lag.lagging ?? []).join() !== (of.lagging ?? []).join();
+    return (lag.lagging ?? []).join() !== (partition.lagging ?? []).join();
   }
 
   /** The next step that brings the group's members and leader in line with the metadata. */

@@ -40,15 +40,19 @@ const WAIT: MembershipStep = { kind: "wait" };
 const PROBE: MembershipStep = { kind: "probe" };
 
 /** The newest member on a node, as far as this metadata knows. */
-function memberOn({ nodes }: ClusterMetadata, of: PartitionMetadata, node: NodeId): NodeId {
-  return memberId(node, (nodes.get(node)?.generation ?? 0) + joinsOf(of, node));
+function memberOn({ nodes }: ClusterMetadata, partition: PartitionMetadata, node: NodeId): NodeId {
+  return memberId(node, (nodes.get(node)?.generation ?? 0) + joinsOf(partition, node));
 }
 
 /** Whether a member's disk or replica is gone. It never returns, so even outdated metadata can be trusted. */
-export function isObsolete(metadata: ClusterMetadata, of: PartitionMetadata, id: NodeId): boolean {
+export function isObsolete(
+  metadata: ClusterMetadata,
+  partition: PartitionMetadata,
+  id: NodeId,
+): boolean {
   const node = nodeOfMember(id);
-  const newest = memberOn(metadata, of, node);
-  return id < newest || (id === newest && !of.replicas.includes(node));
+  const newest = memberOn(metadata, partition, node);
+  return id < newest || (id === newest && !partition.replicas.includes(node));
 }
 
 export function nextStep(state: LeaderState): MembershipStep {

@@ -489,7 +489,7 @@ export class RaftPartitions {
   }
 
   /** Transfers leadership to other members, by default of all groups, for example when this node's disk is full. */
-  transferLeadership(isSelected: (of: PartitionMetadata) => boolean = () => true): void {
+  transferLeadership(isSelected: (partition: PartitionMetadata) => boolean = () => true): void {
     for (const group of this.#groups.values()) {
       if (group.raft.role !== "leader" || !isSelected(group.metadata)) continue;
       this.#wake(group);

@@ -27,9 +27,9 @@ export class VoterLag {
   }
 
   /** Finds the voters that have not reached the last sample. */
-  measure(raft: RawNode, metadata: ClusterMetadata, of: PartitionMetadata): void {
+  measure(raft: RawNode, metadata: ClusterMetadata, partition: PartitionMetadata): void {
     if (this.#logEndOffset === null) return;
-    const before = this.lagging ?? of.lagging ?? [];
+    const before = this.lagging ?? partition.lagging ?? [];
     const behind = raft.status().progress.filter(({ id, learner, match }) => {
       const node = nodeOfMember(id);
       // A fenced voter lags only once it misses a record, or a failover would cost idle partitions a second entry.

@@ -236,9 +236,11 @@ export class ReplicaFetcher {
   ): void {
     const { config, partitions } = this.#context;
     fetch.unsettled ??= partitions.changes.watch(partitions.logs, (log, hasChanged) => {
-      const of = partitions.followedOf(log.key)?.metadata;
-      if (of?.leader !== leader) return false;
-      return hasChanged || log.highWatermark < log.logEndOffset || !of.isr.includes(config.id);
+      const partition = partitions.followedOf(log.key)?.metadata;
+      if (partition?.leader !== leader) return false;
+      return (
+        hasChanged || log.highWatermark < log.logEndOffset || !partition.isr.includes(config.id)
+      );
     });
     const { active, sentCount } = fetch;
     const inTurn = required(followed[sentCount % followed.length], "a leader has a partition");

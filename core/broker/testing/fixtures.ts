@@ -7,8 +7,8 @@ import type {
 import { DEFAULT_TOPIC_CONFIG } from "../../metadata/topicOptions.ts";
 import type { TopicConfig } from "../../metadata/topicOptions.ts";
 
-/** Partition orders-0 with replicas on nodes 1 and 2 and leader 1. `of` overrides these defaults. */
-export function partitionFixture(of: Partial<PartitionMetadata> = {}): PartitionMetadata {
+/** Partition orders-0 with replicas on nodes 1 and 2 and leader 1. `fields` override these defaults. */
+export function partitionFixture(fields: Partial<PartitionMetadata> = {}): PartitionMetadata {
   const replicas = [nodeId(1), nodeId(2)];
   return {
     topic: "orders",
@@ -19,9 +19,9 @@ export function partitionFixture(of: Partial<PartitionMetadata> = {}): Partition
     group: 0,
     leader: nodeId(1),
     leaderEpoch: leaderEpoch(0),
-    isr: of.replicas ?? replicas,
+    isr: fields.replicas ?? replicas,
     partitionEpoch: partitionEpoch(0),
-    ...of,
+    ...fields,
   };
 }
 

@@ -11,9 +11,9 @@ const EIGHT: StubRecord = [8, 1];
 const NINE: StubRecord = [9, 1];
 
 /** Three brokers that hold the committed records 7 and 8. */
-function setUp(of: StubPartition = {}): StubCluster {
+function setUp(partition: StubPartition = {}): StubCluster {
   const cluster = new StubCluster();
-  cluster.begin(of, [SEVEN, EIGHT], 2);
+  cluster.begin(partition, [SEVEN, EIGHT], 2);
   return cluster;
 }
 

@@ -55,9 +55,9 @@ export class PartitionAvailability {
   /** Notes the replicas that can acknowledge a write now, if there are any. */
   promise(sample: Sample, path = this.#pathIn(sample)): void {
     const { metadata, able } = sample;
-    const of = metadata.partitions.get(this.#key)!;
+    const partition = metadata.partitions.get(this.#key)!;
     const inSync = path.inSync.filter((id) => able.includes(id));
-    const needsAll = of.group === 0 && inSync.length < path.inSync.length;
+    const needsAll = partition.group === 0 && inSync.length < path.inSync.length;
     if (path.epoch !== null && path.obstacle === null && !needsAll && path.suffice(inSync))
       this.promisedBy = inSync;
   }
@@ -65,15 +65,15 @@ export class PartitionAvailability {
   /** `isAtRest` is false while the effects of a fault may still appear. */
   check(sample: Sample, isAtRest: boolean): void {
     const { metadata, nowUs } = sample;
-    const of = metadata.partitions.get(this.#key)!;
+    const partition = metadata.partitions.get(this.#key)!;
     const path = this.#pathIn(sample);
     const { epoch, obstacle, uncommitted } = path;
-    this.#updateGoals(sample, of, path);
-    const mayWait = of.group === 0 && this.#hasReturningFollower(sample, path);
+    this.#updateGoals(sample, partition, path);
+    const mayWait = partition.group === 0 && this.#hasReturningFollower(sample, path);
     this.isInterrupted = epoch === null || obstacle !== null || mayWait;
-    const position = `${of.group === 0 ? "offset" : "entry"} ${uncommitted}`;
+    const position = `${partition.group === 0 ? "offset" : "entry"} ${uncommitted}`;
     const stall = uncommitted === null || mayWait ? null : `${position} is not committed`;
-    const isOwnFault = obstacle !== null && epoch !== null && this.#isCatchingUp(of, path);
+    const isOwnFault = obstacle !== null && epoch !== null && this.#isCatchingUp(partition, path);
     const continued = (spell: Spell | null, text: string | null): Spell | null => {
       if (text === null) return null;
       return spell?.text === text && spell.epoch === epoch
@@ -81,13 +81,14 @@ export class PartitionAvailability {
         : { text, epoch, sinceUs: nowUs };
     };
     this.outage = continued(this.outage, isOwnFault ? null : (obstacle ?? stall));
-    this.weakness = continued(this.weakness, this.#weaknessOf(sample, of, path));
+    this.weakness = continued(this.weakness, this.#weaknessOf(sample, partition, path));
     // As in Kafka, the minimum is capped at the number of replicas, so adding one raises it.
-    const topic = metadata.topics.get(of.topic)!;
+    const topic = metadata.topics.get(partition.topic)!;
     const isCapped =
-      minIsrOriginOf(topic) !== "majority" && originOf(of).length < topic.config.minInsyncReplicas;
-    if (of.group === 0 && isCapped) this.promisedBy = null;
-    else if (this.promisedBy !== null || (isAtRest && isChanging(metadata, of)))
+      minIsrOriginOf(topic) !== "majority" &&
+      originOf(partition).length < topic.config.minInsyncReplicas;
+    if (partition.group === 0 && isCapped) this.promisedBy = null;
+    else if (this.promisedBy !== null || (isAtRest && isChanging(metadata, partition)))
       this.promise(sample, path);
   }
 
@@ -101,10 +102,11 @@ export class PartitionAvailability {
     return writePathOf(this.#key, metadata, reachable);
   }
 
-  #updateGoals({ nowUs }: Sample, of: PartitionMetadata, { replicas }: WritePath): void {
+  #updateGoals({ nowUs }: Sample, partition: PartitionMetadata, { replicas }: WritePath): void {
     const logs = replicas.map((broker) => broker.replicas.get(this.#key));
     const offset = Math.max(0, ...logs.map((log) => log?.highWatermark ?? 0));
-    for (const id of this.#goals.keys()) if (!of.replicas.includes(id)) this.#goals.delete(id);
+    for (const id of this.#goals.keys())
+      if (!partition.replicas.includes(id)) this.#goals.delete(id);
     replicas.forEach((broker, at) => {
       const known = this.#goals.get(broker.id);
       const goal = known?.broker === broker ? known : undefined;
@@ -132,16 +134,19 @@ export class PartitionAvailability {
     );
   }
 
-  #weaknessOf(sample: Sample, of: PartitionMetadata, path: WritePath): string | null {
+  #weaknessOf(sample: Sample, partition: PartitionMetadata, path: WritePath): string | null {
     const { metadata, nowUs, timeoutUs } = sample;
     const current = path.replicas
       .map(({ id }) => id)
       .filter((id) => nowUs - this.#goals.get(id)!.atUs < LAG_TIMEOUTS * timeoutUs);
-    const sets = [originOf(of), targetOf(of), ...(of.preparedVoters ?? [])];
-    const enough = of.group === 0 ? minIsrOf(metadata.topics.get(of.topic)!, of) + 1 : 3;
+    const sets = [originOf(partition), targetOf(partition), ...(partition.preparedVoters ?? [])];
+    const enough =
+      partition.group === 0 ? minIsrOf(metadata.topics.get(partition.topic)!, partition) + 1 : 3;
     if (sets.some(({ length }) => length < enough)) return null;
     if (current.every((node) => path.suffice(current.filter((id) => id !== node)))) return null;
-    const left = of.replicas.filter((id) => current.includes(id) && path.inSync.includes(id));
+    const left = partition.replicas.filter(
+      (id) => current.includes(id) && path.inSync.includes(id),
+    );
     return `it cannot spare a broker, with only ${names(left)} in sync`;
   }
 }
@@ -150,7 +155,12 @@ export class PartitionAvailability {
 const LAG_TIMEOUTS = 2;
 
 /** Whether a move, a leader change or the repair of a replica is under way. */
-export function isChanging({ nodes }: ClusterMetadata, of: PartitionMetadata): boolean {
-  const isRefilled = (id: NodeId): boolean => !of.isr.includes(id) && nodes.get(id)!.generation > 0;
-  return isReassigning(of) || of.transferee !== undefined || of.replicas.some(isRefilled);
+export function isChanging({ nodes }: ClusterMetadata, partition: PartitionMetadata): boolean {
+  const isRefilled = (id: NodeId): boolean =>
+    !partition.isr.includes(id) && nodes.get(id)!.generation > 0;
+  return (
+    isReassigning(partition) ||
+    partition.transferee !== undefined ||
+    partition.replicas.some(isRefilled)
+  );
 }

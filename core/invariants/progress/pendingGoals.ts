@@ -134,11 +134,12 @@ export class PendingGoals {
     const { metadata } = this.controller;
     const { partitions, topics } = metadata;
     const isUp = (node: NodeId): boolean => this.#core.some(({ id }) => id === node);
-    return [...partitions.values()].every((of) => {
-      const { topic, leader, replicas, group } = of;
+    return [...partitions.values()].every((partition) => {
+      const { topic, leader, replicas, group } = partition;
       if (!isUp(leader)) return false;
-      if (group > 0) return hasQuorum(metadata, of, (node) => isUp(node) && !this.#slow.has(node));
-      return replicas.filter(isUp).length >= minIsrOf(topics.get(topic)!, of);
+      if (group > 0)
+        return hasQuorum(metadata, partition, (node) => isUp(node) && !this.#slow.has(node));
+      return replicas.filter(isUp).length >= minIsrOf(topics.get(topic)!, partition);
     });
   }
 

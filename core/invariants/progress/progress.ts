@@ -311,6 +311,8 @@ function hasBacklog({ wal, config }: Broker): boolean {
 }
 
 function isLedByPreferred(controller: Broker | null, partition = ""): boolean {
-  const of = controller?.metadata.partitions.get(partition);
-  return of !== undefined && of.leader === of.replicas[0];
+  const partitionMetadata = controller?.metadata.partitions.get(partition);
+  return (
+    partitionMetadata !== undefined && partitionMetadata.leader === partitionMetadata.replicas[0]
+  );
 }

@@ -29,16 +29,16 @@ export function writePathOf(
   metadata: ClusterMetadata,
   reachable: readonly Broker[],
 ): WritePath {
-  const of = metadata.partitions.get(key)!;
+  const partition = metadata.partitions.get(key)!;
   const replicas = reachable.filter(
     ({ id, generation }) =>
-      of.replicas.includes(id) &&
+      partition.replicas.includes(id) &&
       isMember(metadata, id) &&
       metadata.nodes.get(id)!.generation === generation,
   );
-  return of.group === 0
-    ? isrPath(key, of, replicas, minIsrOf(metadata.topics.get(of.topic)!, of))
-    : raftPath(key, of, replicas);
+  return partition.group === 0
+    ? isrPath(key, partition, replicas, minIsrOf(metadata.topics.get(partition.topic)!, partition))
+    : raftPath(key, partition, replicas);
 }
 
 function isrPath(
@@ -66,10 +66,14 @@ function isrPath(
   };
 }
 
-function raftPath(key: string, of: PartitionMetadata, replicas: readonly Broker[]): WritePath {
+function raftPath(
+  key: string,
+  partition: PartitionMetadata,
+  replicas: readonly Broker[],
+): WritePath {
   const members = replicas.flatMap((broker) => {
     const member = broker.raftPartitions?.groups.get(key);
-    return member?.group === of.group ? { broker, raft: member.raft } : [];
+    return member?.group === partition.group ? { broker, raft: member.raft } : [];
   });
   const [leader] = members
     .filter(({ raft }) => raft.role === "leader")

@@ -103,8 +103,9 @@ export class PartitionLeader {
 
   /** True only if the ISR was too small both before and after the step. */
   get #isUnderMinIsr(): boolean {
-    const isUnder = (of: PartitionMetadata, { topics }: ClusterMetadata): boolean =>
-      topics.has(of.topic) && of.isr.length < minIsrOf(topics.get(of.topic)!, of);
+    const isUnder = (partition: PartitionMetadata, { topics }: ClusterMetadata): boolean =>
+      topics.has(partition.topic) &&
+      partition.isr.length < minIsrOf(topics.get(partition.topic)!, partition);
     return (
       isUnder(this.#metadata, this.#cluster) && isUnder(this.led.metadata, this.#broker.metadata)
     );

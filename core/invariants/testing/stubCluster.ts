@@ -63,23 +63,23 @@ export function heldBatch(at: number, [value, epoch]: StubRecord, from?: Idempot
   return storedBatch(readBatchHeader(bytes)!, bytes);
 }
 
-function metadataWith(of: StubPartition): ClusterMetadata {
-  const { isr = [1, 2, 3], leader = isr[0] ?? 0, epoch = 1, group = 0, unclean = false } = of;
+function metadataWith(stub: StubPartition): ClusterMetadata {
+  const { isr = [1, 2, 3], leader = isr[0] ?? 0, epoch = 1, group = 0, unclean = false } = stub;
   const partition: PartitionMetadata = partitionFixture({
     replicas: [1, 2, 3].map(nodeId),
     leader: nodeId(leader),
     leaderEpoch: leaderEpoch(epoch),
     isr: isr.map(nodeId),
-    partitionEpoch: partitionEpoch(of.partitionEpoch ?? epoch),
+    partitionEpoch: partitionEpoch(stub.partitionEpoch ?? epoch),
     group,
-    ...(of.eligible && { eligible: of.eligible.map(nodeId) }),
-    ...(of.logStartOffset !== undefined && { logStartOffset: offset(of.logStartOffset) }),
+    ...(stub.eligible && { eligible: stub.eligible.map(nodeId) }),
+    ...(stub.logStartOffset !== undefined && { logStartOffset: offset(stub.logStartOffset) }),
   });
-  const name = of.topicId === undefined ? {} : { topicId: of.topicId };
+  const name = stub.topicId === undefined ? {} : { topicId: stub.topicId };
   const topic = topicFixture(name, { uncleanLeaderElection: unclean });
   return {
     ...EMPTY_METADATA,
-    topics: new Map([["orders", { ...topic, otherOptions: of.options ?? {} }]]),
+    topics: new Map([["orders", { ...topic, otherOptions: stub.options ?? {} }]]),
     partitions: new Map([[KEY, partition]]),
   };
 }
@@ -128,8 +128,8 @@ export class StubBroker implements BrokerProbe, MachineProbe {
     this.log.highWatermark = offset(highWatermark);
   }
 
-  applies(at: number, of: StubPartition): void {
-    this.metadata = metadataWith(of);
+  applies(at: number, partition: StubPartition): void {
+    this.metadata = metadataWith(partition);
     this.appliedIndex = index(at);
   }
 
@@ -151,11 +151,11 @@ export class StubCluster {
   nowUs = 0;
 
   /** Starts all brokers with the given partition metadata and records, committed up to `highWatermark`. */
-  begin(of: StubPartition, records: readonly StubRecord[] = [], highWatermark = 0): void {
+  begin(partition: StubPartition, records: readonly StubRecord[] = [], highWatermark = 0): void {
     for (const broker of this.all) {
-      broker.applies(1, of);
+      broker.applies(1, partition);
       broker.holds(records, highWatermark);
-      if (broker.id === (of.leader ?? of.isr?.[0] ?? 1)) broker.leads();
+      if (broker.id === (partition.leader ?? partition.isr?.[0] ?? 1)) broker.leads();
       this.start(broker);
     }
   }

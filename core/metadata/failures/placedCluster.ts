@@ -61,19 +61,23 @@ export function placedCluster(
     isFenced: !isAlive(metadata, node),
     hasFullDisk: hasFullDisk(metadata, node),
   }));
-  return { brokers, voters, partitions: [...partitions].map((of) => placed(metadata, of)) };
+  return {
+    brokers,
+    voters,
+    partitions: [...partitions].map((partition) => placed(metadata, partition)),
+  };
 }
 
-function placed(metadata: ClusterMetadata, of: PartitionMetadata): PlacedPartition {
-  const { topic, partition, leader, replicas, eligible = [], lagging = [] } = of;
-  if (of.group !== 0) {
-    const isr = knownVoters(of).filter((node) => !lagging.includes(node));
-    const rules = { mode: "raft", voters: votersOf(metadata, of), lagging } as const;
+function placed(metadata: ClusterMetadata, partitionMetadata: PartitionMetadata): PlacedPartition {
+  const { topic, partition, leader, replicas, eligible = [], lagging = [] } = partitionMetadata;
+  if (partitionMetadata.group !== 0) {
+    const isr = knownVoters(partitionMetadata).filter((node) => !lagging.includes(node));
+    const rules = { mode: "raft", voters: votersOf(metadata, partitionMetadata), lagging } as const;
     return { topic, partition, leader, replicas, isr, rules };
   }
   const known = required(metadata.topics.get(topic), "A partition must have a topic.");
   const allowsUncleanElection = known.config.uncleanLeaderElection;
-  const minIsr = minIsrOf(known, of);
+  const minIsr = minIsrOf(known, partitionMetadata);
   const rules = { mode: "isr", minIsr, eligible, allowsUncleanElection } as const;
-  return { topic, partition, leader, replicas, isr: of.isr, rules };
+  return { topic, partition, leader, replicas, isr: partitionMetadata.isr, rules };
 }

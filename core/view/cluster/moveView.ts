@@ -13,22 +13,22 @@ const names = (members: readonly NodeId[]): string[] => members.map(nodeOfMember
 /** Null unless the partition is being reassigned. */
 export function moveView(
   metadata: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   processes: readonly ProcessSource[],
 ): MoveView | null {
-  const waitsFor = awaitedByMove(metadata, of);
+  const waitsFor = awaitedByMove(metadata, partition);
   if (waitsFor === null) return null;
-  const [origin, target] = [names(originOf(of)), names(targetOf(of))];
+  const [origin, target] = [names(originOf(partition)), names(targetOf(partition))];
   const move = { origin, target, waitsFor, isCanceled: origin.join() === target.join() };
-  if (of.group === 0) return move;
+  if (partition.group === 0) return move;
   const [newest] = processes
-    .flatMap(({ broker }) => loopOf(broker, of) ?? [])
+    .flatMap(({ broker }) => loopOf(broker, partition) ?? [])
     .filter(({ confState }) => confState.voters.length > 0)
     .sort((a, b) => b.raft.status().applied - a.raft.status().applied);
   // Real brokers report only the metadata.
   const {
-    voters = of.isr,
-    learners = of.replicas.filter((node) => !of.isr.includes(node)),
+    voters = partition.isr,
+    learners = partition.replicas.filter((node) => !partition.isr.includes(node)),
     votersOutgoing = [],
   } = newest?.confState ?? {};
   return {

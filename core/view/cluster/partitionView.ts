@@ -181,13 +181,13 @@ interface PartitionState {
 function partitionView(
   name: PartitionKey,
   partition: PartitionMetadata,
-  of: TopicMetadata,
+  topicMetadata: TopicMetadata,
   { proposedIsr, proposedInEntry, lossCount, readableTo, replicaLogs }: PartitionState,
 ): PartitionView {
   const { topic, leader, replicas, isr, group } = partition;
   const alive = replicaLogs.filter((log) => log.alive).map(({ node }) => node);
   const leaderAlive = alive.includes(nodeName(leader));
-  const least = minIsrOf(of, partition);
+  const least = minIsrOf(topicMetadata, partition);
   return {
     name,
     topic,
@@ -204,7 +204,7 @@ function partitionView(
     proposedIsr: proposedIsr?.map(nodeName) ?? null,
     proposedInEntry,
     minInsyncReplicas: least,
-    uncleanElection: of.config.uncleanLeaderElection,
+    uncleanElection: topicMetadata.config.uncleanLeaderElection,
     underReplicated: isr.length < replicas.length - partition.addingReplicas.length,
     belowMinIsr: group === 0 && isr.length < least,
     offline:

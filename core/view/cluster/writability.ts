@@ -23,9 +23,9 @@ export const writabilityOf = (
   partition: PartitionMetadata,
 ): Writability => (partition.group === 0 ? ofIsr : ofRaftGroup)(world, key, partition);
 
-function ofIsr(world: SteppedWorld, key: PartitionKey, of: PartitionMetadata): Writability {
-  if (of.leader === NO_NODE) return "noLeader";
-  const leader = world.processes[of.leader - 1];
+function ofIsr(world: SteppedWorld, key: PartitionKey, partition: PartitionMetadata): Writability {
+  if (partition.leader === NO_NODE) return "noLeader";
+  const leader = world.processes[partition.leader - 1];
   const broker = activeBroker(leader);
   if (leader === undefined || broker === null) return "leaderDown";
   const led = broker.led.get(key);
@@ -35,7 +35,7 @@ function ofIsr(world: SteppedWorld, key: PartitionKey, of: PartitionMetadata): W
   let isChanging = false;
   for (const [node, { fetchedAtUs, brokerEpoch }] of led.followers) {
     if (!led.isInMaximalIsr(node)) continue;
-    if (!canStore(world, of.leader, node)) return "followerSilent";
+    if (!canStore(world, partition.leader, node)) return "followerSilent";
     const heardAtUs = leader.clock.worldUs(fetchedAtUs);
     const hasRestarted = world.processes[node - 1]!.sinceUs > heardAtUs;
     if (hasRestarted || world.nowUs - heardAtUs > fetchIntervalUs(world, leader, node))
@@ -60,24 +60,28 @@ function fetchIntervalUs(world: SteppedWorld, leader: Process, follower: NodeId)
   return intervalUs + 2 * world.network.latencyMaxUs;
 }
 
-function ofRaftGroup(world: SteppedWorld, key: PartitionKey, of: PartitionMetadata): Writability {
-  const members = of.replicas.flatMap((node) => {
+function ofRaftGroup(
+  world: SteppedWorld,
+  key: PartitionKey,
+  partition: PartitionMetadata,
+): Writability {
+  const members = partition.replicas.flatMap((node) => {
     const member = world.processes[node - 1]?.broker?.raftPartitions?.groups.get(key);
-    return member?.group === of.group ? { node, raft: member.raft, loop: member.loop } : [];
+    return member?.group === partition.group ? { node, raft: member.raft, loop: member.loop } : [];
   });
   const [leader] = members
     .filter(({ raft }) => raft.role === "leader")
     .sort((one, other) => other.raft.term - one.raft.term);
-  const broker = activeBroker(world.processes[(leader?.node ?? of.leader) - 1]);
+  const broker = activeBroker(world.processes[(leader?.node ?? partition.leader) - 1]);
   if (leader === undefined) {
-    const voters = originOf(of);
+    const voters = originOf(partition);
     const canWin = (node: NodeId): boolean =>
       isMajority(
         { voters, learners: [] },
         voters.filter((peer) => canStore(world, node, node) && canStore(world, node, peer)),
       );
     if (!voters.some(canWin)) return "noLeader";
-    return broker === null && of.leader !== NO_NODE ? "leaderDown" : "leaderChange";
+    return broker === null && partition.leader !== NO_NODE ? "leaderDown" : "leaderChange";
   }
   if (broker === null) return "leaderDown";
   if (lacksSpace(broker)) return "diskFull";

@@ -252,11 +252,11 @@ const nameOf = (request: Request): string =>
 function isSteady(metadata: ClusterMetadata, topic: string): boolean {
   const length = metadata.topics.get(topic)?.partitionCount ?? 0;
   return Array.from({ length }, (_, at) => metadata.partitions.get(partitionKey(topic, at))).every(
-    (of) =>
-      of &&
-      isAlive(metadata, of.leader) &&
-      !isReassigning(of) &&
-      of.leaderEpoch >= Math.sign(of.group),
+    (partition) =>
+      partition &&
+      isAlive(metadata, partition.leader) &&
+      !isReassigning(partition) &&
+      partition.leaderEpoch >= Math.sign(partition.group),
   );
 }
 

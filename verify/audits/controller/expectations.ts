@@ -240,11 +240,11 @@ function firstLeaderless(
   awaitsElection = true,
 ): number {
   for (let partition = from; ; partition++) {
-    const of = metadata.partitions.get(partitionKey(topic, partition));
+    const partitionMetadata = metadata.partitions.get(partitionKey(topic, partition));
     if (
-      !of ||
-      !isAlive(metadata, of.leader) ||
-      (awaitsElection && isElectingFirstLeader(metadata, of))
+      !partitionMetadata ||
+      !isAlive(metadata, partitionMetadata.leader) ||
+      (awaitsElection && isElectingFirstLeader(metadata, partitionMetadata))
     )
       return partition;
   }
@@ -392,8 +392,8 @@ function alteration(
 /** Lifts the rules for an existing partition to an expectation. */
 function ofPartition(
   target: Target,
-  errors: (of: PartitionMetadata, metadata: ClusterMetadata) => Errors,
-  isDone: (of: PartitionMetadata, metadata: ClusterMetadata) => boolean,
+  errors: (partition: PartitionMetadata, metadata: ClusterMetadata) => Errors,
+  isDone: (partition: PartitionMetadata, metadata: ClusterMetadata) => boolean,
   asksFor: (command: MetadataCommand) => boolean,
 ): Expectation {
   const key = keyOf(target);
@@ -401,12 +401,14 @@ function ofPartition(
     key,
     topic: target.topic,
     errors(metadata) {
-      const of = metadata.partitions.get(key);
-      return of?.topic === target.topic ? errors(of, metadata) : [UNKNOWN_TOPIC_OR_PARTITION];
+      const partition = metadata.partitions.get(key);
+      return partition?.topic === target.topic
+        ? errors(partition, metadata)
+        : [UNKNOWN_TOPIC_OR_PARTITION];
     },
     isDone(metadata) {
-      const of = metadata.partitions.get(key);
-      return of !== undefined && isDone(of, metadata);
+      const partition = metadata.partitions.get(key);
+      return partition !== undefined && isDone(partition, metadata);
     },
     asksFor: (command) => "partition" in command && keyOf(command) === key && asksFor(command),
   };
@@ -419,57 +421,68 @@ function reassignment(
   mayResize: boolean,
 ): Expectation {
   const goals = new Set<string>();
-  const errors = (of: PartitionMetadata, metadata: ClusterMetadata): Errors => {
-    const origin = originOf(of);
+  const errors = (partition: PartitionMetadata, metadata: ClusterMetadata): Errors => {
+    const origin = originOf(partition);
     if (replicas === null) {
-      if (!isReassigning(of)) return [ErrorCode.NO_REASSIGNMENT_IN_PROGRESS];
+      if (!isReassigning(partition)) return [ErrorCode.NO_REASSIGNMENT_IN_PROGRESS];
       goals.add(origin.join());
       return [
-        of.group === 0 &&
-          !origin.some((node) => of.isr.includes(node)) &&
+        partition.group === 0 &&
+          !origin.some((node) => partition.isr.includes(node)) &&
           INVALID_REPLICA_ASSIGNMENT,
       ];
     }
     goals.add(replicas.join());
     return [
-      !mayResize && replicas.length !== targetOf(of).length && ErrorCode.INVALID_REPLICATION_FACTOR,
+      !mayResize &&
+        replicas.length !== targetOf(partition).length &&
+        ErrorCode.INVALID_REPLICATION_FACTOR,
       !(
         areDistinctMembers(metadata, replicas) ||
-        (isReassigning(of) && replicas.join() === origin.join())
+        (isReassigning(partition) && replicas.join() === origin.join())
       ) && INVALID_REPLICA_ASSIGNMENT,
     ];
   };
   return ofPartition(
     target,
     errors,
-    (of) => goals.has(targetOf(of).join()),
+    (partition) => goals.has(targetOf(partition).join()),
     (command) => command.kind === "reassignPartition" && goals.has(command.replicas.join()),
   );
 }
 
 /** Whether the controller can move the partition's leadership to its preferred replica. */
-export function canPreferredLead(metadata: ClusterMetadata, of: PartitionMetadata): boolean {
-  const first = of.replicas[0]!;
-  if (of.group > 0 && !canCommit(metadata, of, (node) => isAlive(metadata, node))) return false;
-  return first !== of.leader && inSyncOf(metadata, of).includes(first) && isAlive(metadata, first);
+export function canPreferredLead(metadata: ClusterMetadata, partition: PartitionMetadata): boolean {
+  const first = partition.replicas[0]!;
+  if (partition.group > 0 && !canCommit(metadata, partition, (node) => isAlive(metadata, node)))
+    return false;
+  return (
+    first !== partition.leader &&
+    inSyncOf(metadata, partition).includes(first) &&
+    isAlive(metadata, first)
+  );
 }
 
 function election(target: Target, isUnclean: boolean): Expectation {
-  const isDone = (of: PartitionMetadata, metadata: ClusterMetadata): boolean => {
+  const isDone = (partition: PartitionMetadata, metadata: ClusterMetadata): boolean => {
     const lives = (node: NodeId): boolean => isAlive(metadata, node);
-    const isLed = lives(of.leader) && (of.group === 0 || canCommit(metadata, of, lives));
-    return isLed && (isUnclean || of.leader === of.replicas[0]);
+    const isLed =
+      lives(partition.leader) && (partition.group === 0 || canCommit(metadata, partition, lives));
+    return isLed && (isUnclean || partition.leader === partition.replicas[0]);
   };
   /** True once the controller can only wait for the Raft group, which it may give up. */
   let awaitsGroup = false;
-  const errors = (of: PartitionMetadata, metadata: ClusterMetadata): Errors => {
-    if (isDone(of, metadata)) return [ErrorCode.ELECTION_NOT_NEEDED];
-    awaitsGroup ||= of.transferee === of.replicas[0];
+  const errors = (partition: PartitionMetadata, metadata: ClusterMetadata): Errors => {
+    if (isDone(partition, metadata)) return [ErrorCode.ELECTION_NOT_NEEDED];
+    awaitsGroup ||= partition.transferee === partition.replicas[0];
     if (!isUnclean)
-      return [!canPreferredLead(metadata, of) && ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE];
+      return [!canPreferredLead(metadata, partition) && ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE];
     const lives = (node: NodeId): boolean => isAlive(metadata, node);
-    const isPossible = of.group === 0 ? of.replicas.some(lives) : canCommit(metadata, of, lives);
-    awaitsGroup ||= of.group > 0;
+    const isPossible =
+      partition.group === 0
+        ? partition.replicas.some(lives)
+        : canCommit(metadata, partition, lives);
+    awaitsGroup ||= partition.group > 0;
     return [!isPossible && ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE];
   };
   const asksFor = (command: MetadataCommand): boolean =>
@@ -496,12 +509,12 @@ function preferredElections(topic: string | null): Expectation {
       isCleanElection(command) && "topic" in command && command.topic === (topic ?? command.topic),
     isDone(metadata) {
       const { partitions, topics } = (first ??= metadata);
-      const isOwed = (of: PartitionMetadata): boolean =>
-        of.topic === (topic ?? of.topic) &&
-        canPreferredLead(metadata, of) &&
-        of.transferee !== of.replicas[0] &&
-        partitions.has(keyOf(of)) &&
-        topics.get(of.topic)?.topicId === metadata.topics.get(of.topic)?.topicId;
+      const isOwed = (partition: PartitionMetadata): boolean =>
+        partition.topic === (topic ?? partition.topic) &&
+        canPreferredLead(metadata, partition) &&
+        partition.transferee !== partition.replicas[0] &&
+        partitions.has(keyOf(partition)) &&
+        topics.get(partition.topic)?.topicId === metadata.topics.get(partition.topic)?.topicId;
       return ![...metadata.partitions.values()].some(isOwed);
     },
   };
@@ -544,13 +557,13 @@ export function isQuorumAtStake(
   return (
     (mayVote(node, watch) && isShort(voters, voters)) ||
     [...metadata.partitions.values()].some(
-      (of) =>
-        of.group > 0 &&
-        possibleVoters(metadata, of).some(
+      (partition) =>
+        partition.group > 0 &&
+        possibleVoters(metadata, partition).some(
           (set) =>
             set.includes(node) &&
             isShort(
-              of.isr.filter((id) => set.includes(id)),
+              partition.isr.filter((id) => set.includes(id)),
               set,
             ),
         ),

@@ -55,15 +55,15 @@ export function checkPartitions(
       assigned.push(command);
     }
     if (command.kind !== "setPartitionLeader" && command.kind !== "updateIsr") continue;
-    const of = metadata.partitions.get(key);
-    if (of?.partitionEpoch !== command.partitionEpoch) continue;
+    const partition = metadata.partitions.get(key);
+    if (partition?.partitionEpoch !== command.partitionEpoch) continue;
     const isRequested = requests.explain(command);
     if (command.kind === "setPartitionLeader") {
-      const problem = electionProblem(command, of, watch, isRequested, nowUs);
+      const problem = electionProblem(command, partition, watch, isRequested, nowUs);
       fail(problem && `the leader ${nodeName(command.leader)}, ${problem}`);
-    } else if (of.leader !== id && !isRequested) {
-      fail(isrProblem(command, of, metadata));
-      if (sessions.lostDisks.has(of.leader))
+    } else if (partition.leader !== id && !isRequested) {
+      fail(isrProblem(command, partition, metadata));
+      if (sessions.lostDisks.has(partition.leader))
         fail("a smaller ISR, although its leader has lost its disk", BROKER_LIFECYCLE);
     }
   }
@@ -72,24 +72,24 @@ export function checkPartitions(
 
 function electionProblem(
   { leader, unclean, isForced = false }: SetPartitionLeader,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   { broker: { id, metadata, config }, activeSinceUs }: Watch,
   isRequested: boolean,
   nowUs: number,
 ): string | null {
   if (isForced && !isRequested) return "in a forced election that nobody requested";
-  if (unclean !== (leader !== NO_NODE && !electableOf(of).includes(leader)))
-    return `in ${unclean ? "an unclean" : "a clean"} election, with the ISR ${nodeNames(of.isr)}`;
-  if (!isAlive(metadata, of.leader)) {
-    const isAdded = (node: NodeId): boolean => of.addingReplicas.includes(node);
-    const hasOlder = of.replicas.some((node) => isAlive(metadata, node) && !isAdded(node));
+  if (unclean !== (leader !== NO_NODE && !electableOf(partition).includes(leader)))
+    return `in ${unclean ? "an unclean" : "a clean"} election, with the ISR ${nodeNames(partition.isr)}`;
+  if (!isAlive(metadata, partition.leader)) {
+    const isAdded = (node: NodeId): boolean => partition.addingReplicas.includes(node);
+    const hasOlder = partition.replicas.some((node) => isAlive(metadata, node) && !isAdded(node));
     const isWorst = isAdded(leader) && unclean && hasOlder;
     return isWorst ? "which is still being added, although an older replica is alive" : null;
   }
   // A leader may start a new epoch, or resign.
-  if (of.leader === id) return null;
-  if (leader !== of.replicas[0] || !canPreferredLead(metadata, of))
-    return `although ${nodeName(of.leader)} is alive and need not yield to a preferred leader`;
+  if (partition.leader === id) return null;
+  if (leader !== partition.replicas[0] || !canPreferredLead(metadata, partition))
+    return `although ${nodeName(partition.leader)} is alive and need not yield to a preferred leader`;
   const intervalUs = config.preferredLeaderCheckUs;
   const isDue = intervalUs > 0 && nowUs - (activeSinceUs ?? nowUs) >= intervalUs;
   return isDue || isRequested ? null : "in a preferred election that is neither due nor requested";
@@ -97,10 +97,10 @@ function electionProblem(
 
 function isrProblem(
   { isr }: UpdateIsr,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   metadata: ClusterMetadata,
 ): string | null {
-  const alive = of.isr.filter((node) => isAlive(metadata, node));
+  const alive = partition.isr.filter((node) => isAlive(metadata, node));
   if (isr.length === alive.length && isr.every((node) => alive.includes(node))) return null;
   return `the ISR ${nodeNames(isr)}, although its live members are ${nodeNames(alive)}`;
 }
@@ -165,7 +165,7 @@ const chosenReplicas = (topic: TopicMetadata, partition: number): readonly NodeI
 /** The replicas of the partitions before the first that has none. */
 function assignedPrefix(metadata: ClusterMetadata, topic: TopicMetadata): (readonly NodeId[])[] {
   const all = partitionKeysOf(topic).map((key) => metadata.partitions.get(key));
-  return all.slice(0, all.indexOf(undefined)).map((of) => targetOf(of!));
+  return all.slice(0, all.indexOf(undefined)).map((partition) => targetOf(partition!));
 }
 
 /**
@@ -182,7 +182,10 @@ function startProblem(
   // The controller also counts the assignments that it proposed in earlier steps.
   if (missingCount > commands.filter(({ kind }) => kind === "assignPartition").length) return null;
   const lists = [
-    ...[...metadata.partitions.values()].map((of) => ({ topic: of.topic, replicas: targetOf(of) })),
+    ...[...metadata.partitions.values()].map((partition) => ({
+      topic: partition.topic,
+      replicas: targetOf(partition),
+    })),
     ...earlier,
   ].flatMap((one) => (isInternalTopic(one.topic) ? [] : [one.replicas]));
   const [members, alive] = [memberIds(metadata), aliveIds(metadata)];
@@ -249,16 +252,17 @@ function checkOwed(watch: Watch, sessions: Sessions): void {
 
 function owedWork(
   metadata: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   { lostDisks }: Sessions,
 ): string | null {
   const lives = (node: NodeId): boolean => isAlive(metadata, node);
-  if (lives(of.leader)) {
-    if (!of.isr.every(lives))
-      return lostDisks.has(of.leader) ? null : "an ISR without fenced brokers";
-    return isReassigned(metadata, of) ? "the end of its reassignment" : null;
+  if (lives(partition.leader)) {
+    if (!partition.isr.every(lives))
+      return lostDisks.has(partition.leader) ? null : "an ISR without fenced brokers";
+    return isReassigned(metadata, partition) ? "the end of its reassignment" : null;
   }
-  const { uncleanLeaderElection } = metadata.topics.get(of.topic)!.config;
-  if ((uncleanLeaderElection ? of.replicas : electableOf(of)).some(lives)) return "a leader";
-  return of.leader === NO_NODE ? null : "to go offline";
+  const { uncleanLeaderElection } = metadata.topics.get(partition.topic)!.config;
+  if ((uncleanLeaderElection ? partition.replicas : electableOf(partition)).some(lives))
+    return "a leader";
+  return partition.leader === NO_NODE ? null : "to go offline";
 }

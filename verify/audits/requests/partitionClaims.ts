@@ -133,8 +133,8 @@ function judgeBatch(
   if (log === undefined || header === null) return null;
   const led = broker.led.get(key);
   const isBlocked = (state: ClusterMetadata): boolean => {
-    const of = state.partitions.get(key);
-    return of !== undefined && blockingDisks(state, of).length > 0;
+    const partition = state.partitions.get(key);
+    return partition !== undefined && blockingDisks(state, partition).length > 0;
   };
   if (isTransactional(header)) return led ? judgeTransactional(broker, log, header) : null;
   const group = broker.raftPartitions?.groups.get(key);

@@ -227,10 +227,10 @@ function round(director: Director): void {
 }
 
 const anyPartition =
-  (test: (of: PartitionMetadata, metadata: ClusterMetadata) => boolean) =>
+  (test: (partition: PartitionMetadata, metadata: ClusterMetadata) => boolean) =>
   (world: World): boolean => {
     const metadata = metadataOf(world);
-    return [...metadata.partitions.values()].some((of) => test(of, metadata));
+    return [...metadata.partitions.values()].some((partition) => test(partition, metadata));
   };
 
 /** Valid and invalid admin requests, while brokers are fenced, replaced and removed, and the controller fails. */
@@ -296,20 +296,23 @@ export const CONTROLLER: Profile = {
   triggers: RAFT_TRIGGERS,
   situation(world) {
     const { nodes, partitions } = metadataOf(world);
-    const states = [...partitions.values()].map((of) =>
-      [of.group > 0, of.leader === NO_NODE, isReassigning(of)].map(Number).join(""),
+    const states = [...partitions.values()].map((partition) =>
+      [partition.group > 0, partition.leader === NO_NODE, isReassigning(partition)]
+        .map(Number)
+        .join(""),
     );
     const brokers = [...nodes.values()].map(({ state, isFenced }) => `${state} ${isFenced}`);
     return [...brokers.sort(), ...new Set(states.sort())].join();
   },
   milestones: {
     "an offline partition with a live replica": anyPartition(
-      (of, metadata) => of.leader === NO_NODE && of.replicas.some((id) => isAlive(metadata, id)),
+      (partition, metadata) =>
+        partition.leader === NO_NODE && partition.replicas.some((id) => isAlive(metadata, id)),
     ),
-    "a reassignment to a fenced broker": anyPartition((of, metadata) =>
-      of.addingReplicas.some((id) => !isAlive(metadata, id)),
+    "a reassignment to a fenced broker": anyPartition((partition, metadata) =>
+      partition.addingReplicas.some((id) => !isAlive(metadata, id)),
     ),
-    "a forced election": anyPartition((of) => of.forcedEpoch !== undefined),
+    "a forced election": anyPartition((partition) => partition.forcedEpoch !== undefined),
     "a broker that is replacing its lost disk": (world) =>
       [...metadataOf(world).nodes.values()].some(({ isReplacing }) => isReplacing),
   },

@@ -85,7 +85,7 @@ function anyTopic(director: Director): string {
 /** Prefers the partitions that pass the test. */
 function anyPartition(
   director: Director,
-  isInteresting: (of: PartitionMetadata) => boolean = () => true,
+  isInteresting: (partition: PartitionMetadata) => boolean = () => true,
 ) {
   const all = [...metadataOf(director.world).partitions.values()];
   const known =
@@ -283,7 +283,10 @@ export const alterDefaults: Move = (director, at) => {
 export const reassign: Move = (director) => {
   const partitions = some(director, () =>
     director.oneIn(4)
-      ? { ...anyPartition(director, (of) => of.addingReplicas.length > 0), replicas: null }
+      ? {
+          ...anyPartition(director, (partition) => partition.addingReplicas.length > 0),
+          replicas: null,
+        }
       : { ...anyPartition(director), replicas: anyReplicas(director) },
   );
   const options = { allowReplicationFactorChange: !director.oneIn(6), ...timeout(director) };
@@ -291,7 +294,9 @@ export const reassign: Move = (director) => {
 };
 
 export const electLeaders: Move = (director) => {
-  const named = some(director, () => anyPartition(director, (of) => of.leader !== of.replicas[0]));
+  const named = some(director, () =>
+    anyPartition(director, (partition) => partition.leader !== partition.replicas[0]),
+  );
   const options = { electionType: director.chance.below(2), ...timeout(director) };
   send(director, { api: "electLeaders", partitions: director.oneIn(8) ? null : named, ...options });
 };

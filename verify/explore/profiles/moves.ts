@@ -149,10 +149,10 @@ export const MOVES: Profile = {
     "a replica that was added twice": (world) =>
       partitionOf(world)?.joins?.some(({ count }) => count > 1) === true,
     "a replica that has missed its removal": (world) => {
-      const of = partitionOf(world);
+      const partition = partitionOf(world);
       const isStray = (each: Process): boolean =>
-        each.isPaused && raftOf(each) !== undefined && !of!.replicas.includes(each.node);
-      return of !== undefined && !isReassigning(of) && world.processes.some(isStray);
+        each.isPaused && raftOf(each) !== undefined && !partition!.replicas.includes(each.node);
+      return partition !== undefined && !isReassigning(partition) && world.processes.some(isStray);
     },
   },
 };

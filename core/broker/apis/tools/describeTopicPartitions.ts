@@ -32,12 +32,12 @@ export function describeTopicPartitionsResponse(
     const end = start + left;
     // Unlike in Metadata, a partition without a leader has no error.
     const partitions = described.partitions.slice(start, end).map((one) => {
-      const of = required(
+      const partition = required(
         metadata.partitions.get(partitionKey(topic, one.partition)),
         "a described partition exists",
       );
       // The metadata keeps a lost disk as long as no other replica can take over.
-      const eligibleLeaderReplicas = listedEligible(metadata, of).filter(
+      const eligibleLeaderReplicas = listedEligible(metadata, partition).filter(
         (node) => !context.controller.hasLostDisk(node),
       );
       return { ...one, errorCode: ErrorCode.NONE, eligibleLeaderReplicas };

@@ -54,14 +54,14 @@ function untilSettled(key: string, change: Change): Change {
     const step = ended ?? change(metadata);
     if (step.kind !== "done") return step;
     ended = step;
-    const of = metadata.partitions.get(key);
-    if (of === undefined || !isAboutToComplete(metadata, of)) return step;
+    const partition = metadata.partitions.get(key);
+    if (partition === undefined || !isAboutToComplete(metadata, partition)) return step;
     return lingering(step);
   };
 }
 
-function isAboutToComplete(metadata: ClusterMetadata, of: PartitionMetadata): boolean {
-  if (!isAlive(metadata, of.leader) || !isReassigned(metadata, of)) return false;
+function isAboutToComplete(metadata: ClusterMetadata, partition: PartitionMetadata): boolean {
+  if (!isAlive(metadata, partition.leader) || !isReassigned(metadata, partition)) return false;
   // The ISR of a Raft group includes the voters that are down.
-  return of.group === 0 || targetOf(of).every((node) => isAlive(metadata, node));
+  return partition.group === 0 || targetOf(partition).every((node) => isAlive(metadata, node));
 }

@@ -18,14 +18,18 @@ export function listPartitionReassignmentsResponse(
     requested?.flatMap(({ topic, partition }) => {
       return partition < 0 ? [] : (partitions.get(partitionKey(topic, partition)) ?? []);
     }) ?? byTopic([...partitions.values()]);
-  const moving = wanted.filter(isReassigning).map((of) => {
-    const { topic, partition, replicas } = of;
+  const moving = wanted.filter(isReassigning).map((partitionMetadata) => {
+    const { topic, partition, replicas } = partitionMetadata;
     return {
       topic,
       partition,
       replicas,
-      addingReplicas: ascending(of.addingReplicas.filter((node) => targetOf(of).includes(node))),
-      removingReplicas: ascending(of.removingReplicas),
+      addingReplicas: ascending(
+        partitionMetadata.addingReplicas.filter((node) =>
+          targetOf(partitionMetadata).includes(node),
+        ),
+      ),
+      removingReplicas: ascending(partitionMetadata.removingReplicas),
     };
   });
   return { api, errorCode: ErrorCode.NONE, errorMessage: null, partitions: moving };

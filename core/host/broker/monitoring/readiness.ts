@@ -36,18 +36,21 @@ export class Readiness {
   #update({ id, isInService, metadata }: Broker): readonly PartitionKey[] {
     if (!isInService) return [];
     this.#behind = (this.#behind ?? [...metadata.partitions.keys()]).filter((key) => {
-      const of = metadata.partitions.get(key);
-      return of?.replicas.includes(id) === true && !inSyncOf(metadata, of).includes(id);
+      const partition = metadata.partitions.get(key);
+      return (
+        partition?.replicas.includes(id) === true && !inSyncOf(metadata, partition).includes(id)
+      );
     });
     return this.#behind;
   }
 }
 
 /** A replica is not awaited if the partition does not rely on it yet, or if it cannot catch up without an operator. */
-function isAwaited({ id, metadata }: Broker, of: PartitionMetadata): boolean {
+function isAwaited({ id, metadata }: Broker, partition: PartitionMetadata): boolean {
   const isUp = (node: typeof id): boolean => isAlive(metadata, node);
-  if (!(of.group === 0 ? isUp(of.leader) : canCommit(metadata, of, isUp))) return false;
+  if (!(partition.group === 0 ? isUp(partition.leader) : canCommit(metadata, partition, isUp)))
+    return false;
   // No throttle applies to the voter of a Raft group.
-  if (of.isr.includes(id)) return true;
-  return originOf(of).includes(id) && !isPausedByMove(metadata, of, id);
+  if (partition.isr.includes(id)) return true;
+  return originOf(partition).includes(id) && !isPausedByMove(metadata, partition, id);
 }

@@ -13,11 +13,11 @@ export interface Registration {
 export function registrationsOf(nodes: ClusterMetadata["nodes"]): Registration[] {
   const isVacant = ({ state, diskId, isReplacing }: NodeMetadata): boolean =>
     state !== "member" && diskId === undefined && isReplacing !== true;
-  return Array.from(nodes.values(), (of) => ({
-    id: of.node,
-    brokerEpoch: of.brokerEpoch,
-    address: of.peerAddress ?? "",
-    isVacant: isVacant(of),
+  return Array.from(nodes.values(), (node) => ({
+    id: node.node,
+    brokerEpoch: node.brokerEpoch,
+    address: node.peerAddress ?? "",
+    isVacant: isVacant(node),
   }));
 }
 

@@ -90,11 +90,11 @@ function whyNotServing(
 
 function canBeLed(
   metadata: ClusterMetadata,
-  of: PartitionMetadata,
+  partition: PartitionMetadata,
   up: readonly Broker[],
 ): boolean {
-  if (of.group === 0) return up.some(({ id }) => electableOf(of).includes(id));
-  return hasQuorum(metadata, of, (node) => up.some(({ id }) => id === node));
+  if (partition.group === 0) return up.some(({ id }) => electableOf(partition).includes(id));
+  return hasQuorum(metadata, partition, (node) => up.some(({ id }) => id === node));
 }
 
 export function isVoter(node: number): Check {

@@ -58,11 +58,11 @@ export async function describeGroup(call: Call, groupId: string): Promise<GroupD
   }
   const lookups = [...known.values()].sort(byPartition).map(async (one): Promise<GroupOffset[]> => {
     const { topic, partition, committedOffset: offset = null } = one;
-    const of = await call.until((world) => findTopic(world, topic));
+    const topicMetadata = await call.until((world) => findTopic(world, topic));
     // A member may still be assigned a partition of a deleted topic.
-    if (of === undefined || partition >= of.partitionCount) return [];
-    const start = await listOffset(call, of, partition, EARLIEST);
-    const endOffset = await listOffset(call, of, partition, LATEST);
+    if (topicMetadata === undefined || partition >= topicMetadata.partitionCount) return [];
+    const start = await listOffset(call, topicMetadata, partition, EARLIEST);
+    const endOffset = await listOffset(call, topicMetadata, partition, LATEST);
     const lag = Math.max(0, endOffset - Math.max(offset ?? 0, start));
     return [{ topic, partition, offset, endOffset, lag }];
   });

@@ -9,14 +9,17 @@ import { activeBrokers, toLeader } from "./routes.ts";
 /** Waits for the markers of the transactions that have ended so far, because EndTxn responds before they are written. */
 export async function awaitMarkers(
   call: Call,
-  of: TopicMetadata,
+  topic: TopicMetadata,
   partition: number,
 ): Promise<void> {
-  const key = partitionKey(of.topic, partition);
+  const key = partitionKey(topic.topic, partition);
   const earlier = endingIn(call.context.world, key);
   if (earlier.size === 0) return;
   await call.until((world) => {
-    const { lastStableOffset, highWatermark } = toLeader(of, partition)(world).replicas.get(key)!;
+    const { lastStableOffset, highWatermark } = toLeader(
+      topic,
+      partition,
+    )(world).replicas.get(key)!;
     // An isolated coordinator does not know that its successor has written the markers.
     if (lastStableOffset === highWatermark) return;
     for (const [id, endedAtMs] of endingIn(world, key)) {

@@ -99,17 +99,18 @@ interface PartitionRead {
 /** Reads up to the high watermark or the last stable offset. A later read continues at `next`. */
 export async function readPartition(
   call: Call,
-  of: TopicMetadata,
+  topicMetadata: TopicMetadata,
   { partition, fromOffset, encoding, isolationLevel = "read_committed", node }: PartitionRead,
 ): Promise<{ readonly records: AnyRecord[]; readonly next: number }> {
-  const { topic } = of;
-  const to: Target = node === null ? { kind: "leader", of, partition } : { kind: "broker", node };
+  const { topic } = topicMetadata;
+  const to: Target =
+    node === null ? { kind: "leader", of: topicMetadata, partition } : { kind: "broker", node };
   const records: AnyRecord[] = [];
   let next = fromOffset;
-  const findEnd = () => listOffset(call, of, partition, LATEST, isolationLevel);
+  const findEnd = () => listOffset(call, topicMetadata, partition, LATEST, isolationLevel);
   let end = await findEnd();
   while (next < end) {
-    const fetch = fetchFrom(to, of, [{ partition, from: next }], { isolationLevel });
+    const fetch = fetchFrom(to, topicMetadata, [{ partition, from: next }], { isolationLevel });
     const response = await (node === null
       ? request(call, fetch)
       : request(call, { ...fetch, apiVersion: LEADER_ONLY_VERSION }, NO_RETRY));
@@ -123,7 +124,7 @@ export async function readPartition(
     }
     if (next > before) continue;
     // Retention has deleted the start of the log, or an unclean election has cut off its end.
-    next = Math.max(next, await listOffset(call, of, partition, EARLIEST));
+    next = Math.max(next, await listOffset(call, topicMetadata, partition, EARLIEST));
     end = Math.min(end, await findEnd());
     // Nothing is left below the end, or the chosen broker has nothing more.
     const readableTo = isolationLevel === "read_committed" ? lastStableOffset : highWatermark;

@@ -35,5 +35,7 @@ function isFailingOver({ processes }: World): boolean {
   const isRunning = (node: number): boolean =>
     processes[node - 1]?.state === "running" && !processes[node - 1]!.isPaused;
   const partitions = mostUpToDateBroker(processes)?.metadata.partitions.values() ?? [];
-  return [...partitions].some((of) => !isRunning(of.leader) && electableOf(of).some(isRunning));
+  return [...partitions].some(
+    (partition) => !isRunning(partition.leader) && electableOf(partition).some(isRunning),
+  );
 }

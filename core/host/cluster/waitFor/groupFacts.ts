@@ -64,9 +64,9 @@ function lagOf(world: World, fetchers: Fetchers, group: GroupView | undefined): 
   const owners = ownersIn(world);
   let lag = 0;
   for (const [key, { topic, partition }] of partitions) {
-    const of = findTopic(world, topic);
-    if (of === undefined || partition >= of.partitionCount) continue;
-    const log = toLeader(of, partition)(world).replicas.get(key)!;
+    const topicMetadata = findTopic(world, topic);
+    if (topicMetadata === undefined || partition >= topicMetadata.partitionCount) continue;
+    const log = toLeader(topicMetadata, partition)(world).replicas.get(key)!;
     const committed = group.offsets.get(key)?.committedOffset;
     const position = Math.max(committed ?? 0, log.logStartOffset);
     const member = assigned.get(key)?.member;
