@@ -45,6 +45,9 @@ const TIERS = {
   full: { unit: [], browser: [] },
 };
 
+/** The length of the list of costliest files that ends a tier. */
+const COSTLIEST_FILES = 30;
+
 const { values, positionals } = readOptions(USAGE, {
   options: {
     changed: { type: "boolean" },
@@ -201,10 +204,13 @@ function summarize() {
   const unit = readReport(unitReport);
   const pages = pageReports.flatMap((path) => readReport(path) ?? []);
   rmSync(reports, { recursive: true, force: true });
+  const specs = pages.flatMap(specsIn);
+  // `.ci/run` repeats only the last lines of a failed step, so the failures must come after this list.
+  if (isWholeTier) say(costliestFiles(unit?.testResults ?? [], specs));
   const passed = pages.reduce((sum, { stats }) => sum + stats.expected, unit?.numPassedTests ?? 0);
   const failures = [
     ...(unit?.testResults.flatMap(failedUnitTests) ?? []),
-    ...pages.flatMap(({ suites }) => suites.flatMap(failedPageTests)),
+    ...specs.filter(({ ok }) => !ok).map(failedPageTest),
   ];
   const hasFailed = failedSteps.length > 0 || passed === 0;
   for (const line of unit?.testResults.flatMap(skippedChecks) ?? []) say(line);
@@ -220,6 +226,28 @@ function summarize() {
   if (hasFailed) say(`Failed: ${[failedSteps.join(", "), ...failures].join("\n  ")}`);
   say(`${passed} passed, ${hasFailed ? Math.max(failures.length, 1) : 0} failed`);
   process.exitCode = hasFailed ? 1 : 0;
+}
+
+/**
+ * The reports omit the time that a file takes to load, and to set up before its first test.
+ *
+ * @param {{ name: string, startTime: number, endTime: number }[]} unitFiles
+ * @param {{ file: string, tests: { results: { duration: number }[] }[] }[]} specs
+ */
+function costliestFiles(unitFiles, specs) {
+  const costs = new Map(
+    unitFiles.map(({ name, startTime, endTime }) => [relative(root, name), endTime - startTime]),
+  );
+  for (const { file, tests } of specs) {
+    const path = join("e2e", file);
+    for (const { duration } of tests.flatMap(({ results }) => results))
+      costs.set(path, (costs.get(path) ?? 0) + duration);
+  }
+  const lines = [...costs]
+    .toSorted(([, a], [, b]) => b - a)
+    .slice(0, COSTLIEST_FILES)
+    .map(([path, ms]) => `${(ms / 1_000).toFixed(1).padStart(8)} s  ${path}`);
+  return ["Costliest files, by the elapsed time of their tests:", ...lines].join("\n");
 }
 
 /** Null if the test runner did not run, or exited before writing its report. */
@@ -249,15 +277,14 @@ function skippedChecks({ assertionResults }) {
     .map(({ title, meta }) => `Skipped: ${title}, because ${meta.skipReason}.`);
 }
 
-function failedPageTests({ suites = [], specs }) {
-  const failed = specs.filter(({ ok }) => !ok);
-  return [
-    ...failed.map(({ file, line, title, tests: [{ projectName, results }] }) => {
-      const message = stripVTControlCharacters(results.at(-1)?.error?.message ?? "");
-      return `[${projectName}] e2e/${file}:${line} › ${title}: ${message.replaceAll(/\s+/g, " ").slice(0, 300)}`;
-    }),
-    ...suites.flatMap(failedPageTests),
-  ];
+/** The tests of a Playwright report or suite. */
+function specsIn({ suites = [], specs = [] }) {
+  return [...specs, ...suites.flatMap(specsIn)];
+}
+
+function failedPageTest({ file, line, title, tests: [{ projectName, results }] }) {
+  const message = stripVTControlCharacters(results.at(-1)?.error?.message ?? "");
+  return `[${projectName}] e2e/${file}:${line} › ${title}: ${message.replaceAll(/\s+/g, " ").slice(0, 300)}`;
 }
 
 function firstLine(text = "") {
