@@ -25,7 +25,11 @@ test("most ticks check no idle partition, but an unreported change is still foun
   world.runUntil(10_000_000);
   const tickCount = (3 * 2_000_000) / world.options.tickUs;
   expect(refresh.mock.calls.length / tickCount).toBeLessThan(70);
-  world.processes[0]!.broker!.replicas.get("two-99")!.logStartOffset = offset(1);
+  vi.spyOn(
+    world.processes[0]!.broker!.replicas.get("two-99")!,
+    "logStartOffset",
+    "get",
+  ).mockReturnValue(offset(1));
   world.runUntil(world.nowUs + 7 * world.options.tickUs);
   expect(world.violation?.partition).toBe("two-99");
 });

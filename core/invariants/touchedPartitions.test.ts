@@ -53,7 +53,7 @@ test.each(["isr", "raft"] as const)("a write checks no idle %s partition", (mode
 test("a change that the broker does not report is found at its next tick", () => {
   const world = worldWithIdlePartitions("isr");
   const { broker, nextTickAtUs } = world.processes[0]!;
-  broker!.replicas.get("idle-7")!.logStartOffset = offset(1);
+  vi.spyOn(broker!.replicas.get("idle-7")!, "logStartOffset", "get").mockReturnValue(offset(1));
   world.runUntil(nextTickAtUs);
   expect(world.violation?.partition).toBe("idle-7");
 });

@@ -154,7 +154,7 @@ test("segment.ms still rolls a segment that was started while the clock was ahea
   cluster.runMs(500);
   cluster.wall.startMs -= DAY_MS;
   cluster.runMs(2_000);
-  expect(cluster.logOf().isSegmentOver).toBe(true);
+  expect(cluster.logOf().flushed.isSegmentOver).toBe(true);
 });
 
 test("a topic with cleanup.policy=compact,delete also expires old keys", () => {

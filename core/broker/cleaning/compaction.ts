@@ -205,8 +205,8 @@ export class Compaction {
 
   #announceRemoval(): void {
     if (this.#expiredTo === FIRST_OFFSET) return;
-    const endOffset = offset(Math.max(this.#expiredTo, this.#tombstoneRemoval.endOffset));
-    this.#parts.log.tombstoneRemoval = this.#tombstoneRemoval = { endOffset };
+    this.log.noteTombstoneRemoval(this.#expiredTo);
+    this.#tombstoneRemoval = this.log.tombstoneRemoval;
     this.#expiredTo = FIRST_OFFSET;
   }
 

@@ -181,7 +181,8 @@ export class Compactor {
 /** Whether an internal topic's log has outgrown one segment, so that compaction must not wait to shrink it. */
 export function isLargeInMemory(log: ReplicaLog): boolean {
   return (
-    log.staysInMemory && log.bytesBetween(log.firstOffset, log.logEndOffset) > log.segmentBytesMax
+    log.staysInMemory &&
+    log.bytesBetween(log.firstOffset, log.logEndOffset) > log.flushed.segmentBytesMax
   );
 }
 
@@ -196,12 +197,12 @@ function withoutDelays(cleaning: TopicCleaning): TopicCleaning {
  * than min.compaction.lag.ms.
  */
 function oldFiles(
-  { flushed, batches, isSegmentOver, lastStableOffset }: ReplicaLog,
+  { flushed, batches, lastStableOffset }: ReplicaLog,
   times: ArrivalTimes,
   lagMs: number,
   nowMs: number,
 ): readonly PartitionFile[] {
-  const files = isSegmentOver ? flushed.files : flushed.files.slice(0, -1);
+  const files = flushed.isSegmentOver ? flushed.files : flushed.files.slice(0, -1);
   const closed = files.filter(({ endOffset }) => endOffset <= lastStableOffset);
   if (lagMs === 0) return closed;
   const young = batches.find(

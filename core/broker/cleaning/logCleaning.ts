@@ -158,8 +158,8 @@ export class LogCleaning implements DiskUser {
     const hasNewDefaults = dynamicConfigs !== before.dynamicConfigs;
     for (const log of hasNewDefaults ? partitions.logs.values() : changed) {
       const bytesMax = this.#cleaningOf(log)?.segmentBytes ?? Number.POSITIVE_INFINITY;
-      if (bytesMax !== log.segmentBytesMax) log.noteChange();
-      log.segmentBytesMax = bytesMax;
+      if (bytesMax !== log.flushed.segmentBytesMax) log.noteChange();
+      log.flushed.segmentBytesMax = bytesMax;
     }
   }
 
@@ -265,9 +265,9 @@ function endOldSegment(
   const rollMs = segmentMs - share * Math.min(segmentJitterMs, segmentMs);
   const ageMsMax = isCompacted ? Math.min(rollMs, maxCompactionLagMs) : rollMs;
   if (nowMs - times.writtenAtMs(from, log.timeAt(from), nowMs) <= ageMsMax) return false;
-  if (from < log.flushedEndOffset) log.isSegmentOver = true;
-  else if (log.flushesTo !== log.highWatermark) {
-    log.flushesTo = log.highWatermark;
+  if (from < log.flushedEndOffset) log.flushed.closeSegment();
+  else if (log.flushed.flushesTo !== log.highWatermark) {
+    log.flushed.flushesTo = log.highWatermark;
     log.noteChange();
   }
   return from < log.highWatermark;

@@ -14,10 +14,10 @@ export interface LogSegment {
 
 /** The base offset of the active segment. */
 export function openSegmentStart(log: ReplicaLog): Offset {
-  const { flushedEndOffset, logStartOffset, isSegmentOver } = log;
+  const { flushedEndOffset, logStartOffset } = log;
   const last = log.flushed.files.at(-1);
   if (last === undefined) return logStartOffset;
-  return isSegmentOver ? flushedEndOffset : last.baseOffset;
+  return log.flushed.isSegmentOver ? flushedEndOffset : last.baseOffset;
 }
 
 /**

@@ -154,7 +154,7 @@ export class SegmentReplacer implements DiskUser {
         const sizes = { headerBytes: header.length, sizeBytes: header.length + batch.length };
         log.flushed.keepOnly({ file, baseOffset, endOffset, ...sizes });
         log.replace(log.firstOffset, endOffset, [storedBatch(headerOf(batch), batch)]);
-        log.isSegmentOver = true;
+        log.flushed.closeSegment();
         this.#giveUp = null;
         return { kind: "rename", file: unfinished, to: file };
       },

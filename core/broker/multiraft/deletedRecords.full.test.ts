@@ -77,7 +77,7 @@ function expectOnly(cluster: PartitionCluster, start: number, end: number): void
 
 test("segments of deleted records are removed even if no snapshot is due", () => {
   const cluster = withTopic({ ...SIZES, snapshotEntries: 0, segmentBytesMax: 100_000 });
-  for (const id of NODES) cluster.log(id, "orders").segmentBytesMax = 600;
+  for (const id of NODES) cluster.log(id, "orders").flushed.segmentBytesMax = 600;
   produceRange(cluster, 0, 30);
   deleteBefore(cluster, 20);
   expectOnly(cluster, 20, 30);

@@ -84,15 +84,17 @@ export class IncomingCopy {
     const end = log.logEndOffset;
     const continuesLog = end >= firstOffset && (end >= tombstonesEnd || end === FIRST_OFFSET);
     if (continuesLog && end >= endOffset) return;
-    const incoming = new ReplicaLog(log.topic, log.partition, log.topicId);
-    incoming.group = log.group;
-    incoming.series = continuesLog ? log.series : log.series + 1;
-    incoming.segmentBytesMax = log.segmentBytesMax;
+    const series = continuesLog ? log.series : log.series + 1;
+    const incoming = new ReplicaLog(log.topic, log.partition, log.topicId, {
+      group: log.group,
+      series,
+    });
+    incoming.flushed.segmentBytesMax = log.flushed.segmentBytesMax;
     incoming.flushed.continuesLog = continuesLog;
     incoming.beginAt(continuesLog ? end : firstOffset);
     // A piece may abort a transaction that is open in the log.
     if (continuesLog) incoming.producers.restore(log.producers.batches);
-    log.incoming = incoming;
+    log.attachCopy(incoming);
     log.noteChange();
   }
 
@@ -139,33 +141,16 @@ export class IncomingCopy {
 
   /** Restores the log from the member's own snapshot at startup, which must not discard a recovered copy. */
   keepDuring(restore: () => void): void {
-    const { incoming } = this.#log;
-    this.#log.incoming = null;
+    const incoming = this.#log.detachCopy();
     restore();
-    this.#log.incoming = incoming;
+    if (incoming !== null) this.#log.attachCopy(incoming);
   }
 
   /** Makes the copy part of the log if this durable snapshot refers to it, and otherwise discards it. */
   finish({ segmentsEnd, series }: PartitionSnapshot): void {
-    const log = this.#log;
-    const incoming = completeCopy(log, segmentsEnd);
-    if (incoming?.series !== series) return this.discard();
-    if (series !== log.series) {
-      this.#flusher.remove(log.flushed.takeFiles());
-      log.truncate(FIRST_OFFSET, true);
-      log.beginAt(incoming.firstOffset);
-      log.series = series;
-    }
-    // Only a prefix of a log can be evicted.
-    log.dropFromMemory(0);
-    for (const batch of incoming.batches) log.append(batch);
-    log.flushed.recover([...log.flushed.files, ...incoming.flushed.files], segmentsEnd);
-    // The entries before the copy's checkpoint no longer list their producers.
-    log.producerCheckpoint = incoming.producerCheckpoint ?? log.producerCheckpoint;
-    log.producers.transactions.continueWith(incoming.producers.transactions, incoming.firstOffset);
-    log.producers.restore(incoming.producers.batches);
-    log.isSegmentOver = false;
-    log.incoming = null;
+    if (completeCopy(this.#log, segmentsEnd)?.series !== series) return this.discard();
+    const replaced = this.#log.adoptCopy();
+    if (replaced !== null) this.#flusher.remove(replaced);
     this.#failure = null;
   }
 }

@@ -110,10 +110,11 @@ export class PartitionGroup {
     if (metadata.index > this.#releasedIndex) {
       this.#releasedIndex = metadata.index;
       const { segmentsEnd, producers } = decodePartitionSnapshot(data);
-      if (producers !== null) log.snapshotSegmentsEnd = segmentsEnd;
+      if (producers !== null) log.flushed.snapshotSegmentsEnd = segmentsEnd;
       log.noteChange();
     }
-    const { snapshotSegmentsEnd: end, logStartOffset, flushedEndOffset } = log;
+    const { logStartOffset, flushedEndOffset } = log;
+    const end = log.flushed.snapshotSegmentsEnd;
     if (end <= logStartOffset && end < flushedEndOffset) this.snapshots.take();
   }
 

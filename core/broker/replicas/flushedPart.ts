@@ -51,6 +51,12 @@ export class FlushedPart {
   checkpoint: Checkpoint | null = null;
   /** True if the first file follows the files of another log (`ReplicaLog.incoming`). */
   continuesLog = false;
+  /** Segments roll at this size (segment.bytes), or at the broker's segment size if that is smaller. */
+  segmentBytesMax = Number.POSITIVE_INFINITY;
+  /** The snapshot of the log's Raft group needs the segment that ends at this offset, and all later ones. */
+  snapshotSegmentsEnd: Offset = 0 as Offset;
+  /** Batches before this offset are flushed without waiting for more, to enforce segment.ms. */
+  flushesTo: Offset = 0 as Offset;
   readonly #log: FlushedLog;
   #files: readonly PartitionFile[] = [];
   /** The end offset once the write in flight completes. */
@@ -70,6 +76,8 @@ export class FlushedPart {
   #startSequence = Number.POSITIVE_INFINITY;
   /** True if the log was deleted and all of its files must be removed. */
   #isDiscarded = false;
+  #isSegmentOver = false;
+  #isInWal = false;
 
   constructor(log: FlushedLog) {
     this.#log = log;
@@ -114,9 +122,30 @@ export class FlushedPart {
     return this.#lastCut;
   }
 
+  /** True if the last segment is closed, so that the next flush starts a new one. */
+  get isSegmentOver(): boolean {
+    return this.#isSegmentOver;
+  }
+
+  /** True if the current WAL segment records the log's topic ID. */
+  get isInWal(): boolean {
+    return this.#isInWal;
+  }
+
+  closeSegment(): void {
+    assert(this.#files.length > 0, "a log must have a segment to close");
+    this.#isSegmentOver = true;
+  }
+
+  /** Called when the log's topic ID is appended to the WAL. */
+  noteOpenedInWal(): void {
+    this.#isInWal = true;
+  }
+
   /** Sets the recovered files. Their batches are valid up to `endOffset`. */
   recover(files: readonly PartitionFile[], endOffset: Offset): void {
     this.#files = files;
+    this.#isSegmentOver = false;
     this.cut(endOffset);
     // The log's start offset is recorded only in the WAL.
     if (files.length === 0 && endOffset > 0) this.noteBegin(0);
@@ -179,6 +208,8 @@ export class FlushedPart {
   /** Marks all files for removal, because this WAL record deletes the log. */
   discard(sequence: number): void {
     this.#isDiscarded = true;
+    // The next records under this name may belong to another topic.
+    this.#isInWal = false;
     this.#firstCut = Math.min(this.#firstCut, sequence);
     this.#lastCut = sequence;
   }
@@ -227,6 +258,7 @@ export class FlushedPart {
     // In the meantime, the log may have been truncated or restarted at a later offset.
     const endOffset = Math.min(this.endOffset, file.baseOffset) as Offset;
     this.#files = [...this.#files, { ...file, endOffset, sizeBytes: 0 }];
+    this.#isSegmentOver = false;
   }
 
   /** Called when a write of `sizeBytes` to the last file starts. Its last batch ends before `endOffset`. */
@@ -246,6 +278,7 @@ export class FlushedPart {
     }
     // A log truncation during the write may have left extra data in the files.
     if (this.nextCut() === null) this.cutDone();
+    if (isWritten && this.neededSequence === Number.POSITIVE_INFINITY) this.#isInWal = false;
   }
 
   #change(change: (last: PartitionFile) => PartitionFile): void {

@@ -44,7 +44,7 @@ export class HighWatermarkStore {
     this.#dueAtUs = null;
     for (const log of this.#unstored()) {
       this.#lastSequence = wal.append(highWatermarkRecord(log));
-      log.storedHighWatermark = log.highWatermark;
+      log.noteHighWatermarkStored();
       wal.requestSync();
     }
   }

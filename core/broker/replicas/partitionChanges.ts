@@ -21,9 +21,7 @@ export class PartitionChanges {
 
   /** Reports the changes of a log that has just been added to its map. */
   track(log: ReplicaLog): void {
-    log.rank = this.nextRank();
-    log.noteChange = () => this.note(log.key);
-    log.noteChange();
+    log.track(this.nextRank(), () => this.note(log.key));
   }
 
   nextRank(): number {

@@ -4,7 +4,6 @@ import { leaderEpoch, offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import { scaled } from "../../base/testScale.contract.ts";
 import { joinFlushed } from "../segments/joinedBatches.ts";
-import { ProducerCheckpoint } from "./producerCheckpoint.ts";
 import { FIRST_OFFSET, ReplicaLog } from "./replicaLog.ts";
 import type { StoredBatch } from "./replicaLog.ts";
 import { indexOf } from "./transactionIndex.ts";
@@ -159,10 +158,9 @@ test("a transaction stays closed if compaction empties its marker after the chec
 test("a truncation does not return to a checkpoint inside a merged entry", () => {
   const flushed = new FlushedLog();
   const { log } = flushed;
-  log.producerCheckpoint = new ProducerCheckpoint();
   for (let count = 1; count <= 4; count++) {
     flushed.append("idempotent", 1);
-    log.checkpointProducers(offset(count));
+    log.requireCheckpoint(offset(count));
   }
   log.merge(offset(1), offset(3), [{ ...log.batches[1]!, lastOffset: offset(2), recordCount: 2 }]);
   expect([1, 2, 3].map((to) => log.truncationOffset(offset(to)))).toEqual([1, 1, 3]);

@@ -116,8 +116,8 @@ export function restartReplica(
  * record (`SegmentFlusher.carryOver`) for as long as the log needs it.
  */
 export function openInWal(wal: BrokerContext["wal"], log: ReplicaLog): void {
-  if (log.isInWal) return;
-  log.isInWal = true;
+  if (log.flushed.isInWal) return;
+  log.flushed.noteOpenedInWal();
   const { topic, partition, topicId } = log;
   wal.append({ kind: "openReplica", topic, partition, topicId });
 }

@@ -287,3 +287,32 @@ test("a fully truncated log does not keep the offset of its former first batch",
   log.beginAt(offset(3));
   expect(log.logStartOffset).toBe(8);
 });
+
+describe("a log guards its state", () => {
+  test("with no field that others can assign", () => {
+    expect(Object.keys(logOf())).toEqual([
+      "topic",
+      "partition",
+      "topicId",
+      "key",
+      "producers",
+      "flushed",
+    ]);
+  });
+
+  test.each<[string, (log: ReplicaLog) => unknown]>([
+    ["only an empty log can move to Raft group 7", (log) => (log.group = 7)],
+    ["a removed tombstone must be inside the log", (log) => log.noteTombstoneRemoval(offset(3))],
+    ["a log must belong to one broker", (log) => [1, 2].map((rank) => log.track(rank, () => {}))],
+    ["a log has at most one incoming copy", (log) => [1, 2].map(() => log.attachCopy(logOf()))],
+    [
+      "a copy of orders-1 belongs to another log",
+      (log) => log.attachCopy(new ReplicaLog("orders", 1)),
+    ],
+    ["there is no copy to adopt", (log) => log.adoptCopy()],
+    ["a copy must be in its segments", (log) => [log.attachCopy(logOf([1, 0])), log.adoptCopy()]],
+    ["a log must have a segment to close", (log) => log.flushed.closeSegment()],
+  ])("by asserting that %s", (message, change) => {
+    expect(() => change(logOf([2, 0]))).toThrow(message);
+  });
+});

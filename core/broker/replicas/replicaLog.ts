@@ -10,7 +10,7 @@ import { isControl, isTransactional, readMarker } from "../../wire/recordBatch.t
 import type { Marker } from "../../wire/recordBatch.ts";
 import { FlushedPart } from "./flushedPart.ts";
 import { staysInMemory } from "./internalTopic.ts";
-import type { ProducerCheckpoint } from "./producerCheckpoint.ts";
+import { ProducerCheckpoint } from "./producerCheckpoint.ts";
 import { ProducerStates } from "./producerStates.ts";
 import type { SequencedBatch } from "./sequencedBatch.ts";
 import type { AbortedTransaction } from "./transactionIndex.ts";
@@ -147,9 +147,8 @@ export function sizeOfRead(read: LogRead): number {
 }
 
 /**
- * One partition's log on one node. It tracks three offsets: the log end offset (in memory), the durable end
- * offset (survives a crash; followers may fetch up to it) and the high watermark (on every in-sync replica;
- * consumers may fetch up to it).
+ * One partition's log on one node. Followers fetch up to its log end offset, and consumers up to its high
+ * watermark. Only the broker calls the methods that change it.
  *
  * A prefix of the batches is also in the partition's segment files (`flushed`), and the oldest of those may
  * no longer be in memory. The other batches are stored only in the node's WAL or in a snapshot of the Raft
@@ -164,67 +163,91 @@ export class ReplicaLog {
   readonly topicId: string;
   /** The partition's name, such as "orders-0". */
   readonly key: PartitionKey;
-  /** The number of the Raft group that replicates the log; 0 in "isr" mode. */
-  group = 0;
-  /** Distinguishes the segment files from those of a log that this one has replaced, or will replace. */
-  series = 0;
-  /** The records that are being copied from the group's leader, and are not part of this log yet. */
-  incoming: ReplicaLog | null = null;
-  /** The group's snapshot needs the segment that ends at this offset, and all later ones. */
-  snapshotSegmentsEnd = FIRST_OFFSET;
-  /** The first offset that clients can read. The metadata determines which records are deleted. */
-  logStartOffset = FIRST_OFFSET;
-  /** Segments roll at this size (segment.bytes), or at the broker's segment size if that is smaller. */
-  segmentBytesMax = Number.POSITIVE_INFINITY;
-  /** Batches before this offset are flushed without waiting for more, to enforce segment.ms. */
-  flushesTo = FIRST_OFFSET;
-  /** Recovery cuts the segments at a truncation that is still in the WAL, but never after this offset. */
-  untruncatedFrom = FIRST_OFFSET;
-  /** True if the last segment is closed, so that the next flush starts a new one. */
-  isSegmentOver = false;
-  /**
-   * Not persisted, so any compacted batch that is recovered or replicated is assumed to have held a
-   * tombstone.
-   */
-  tombstoneRemoval: TombstoneRemoval = { endOffset: FIRST_OFFSET };
   /** The last batches and the transactions of idempotent producers. */
   readonly producers: ProducerStates = new ProducerStates(
     () => this.#logEndOffset === 0,
     () => this.firstOffset > 0,
   );
-  /** Null until the log is large enough to need one (see `joinFlushed`). */
-  producerCheckpoint: ProducerCheckpoint | null = null;
   /** The prefix that is also in segment files. */
   readonly flushed: FlushedPart;
-  /** True if the current WAL segment records this log's topic ID. */
-  isInWal = false;
-  /** The high watermark that `HighWatermarkStore` has last written, or that was recovered. */
-  storedHighWatermark = FIRST_OFFSET;
-  /** The log's place in the order of the broker's replicas. */
-  rank = 0;
-  /** Wakes the requests and the background work that depend on this partition. Only the broker calls this. */
-  noteChange: () => void = () => {};
   readonly #batches: StoredBatch[] = [];
   /** The byte position of each batch, followed by the end position of the last one. */
   readonly #positions: number[] = [0];
-  #logEndOffset = FIRST_OFFSET;
   /** The start offset of each leader epoch, oldest first (Kafka's leader epoch cache). */
   readonly #epochs: EpochStart[] = [];
   #droppedCount = 0;
+  #group: number;
+  #series: number;
+  #incoming: ReplicaLog | null = null;
+  #producerCheckpoint: ProducerCheckpoint | null = null;
+  #rank = 0;
+  #onChange = (): void => {};
+
+  // The offsets have this order, and only a truncation lowers one of them:
+  //
+  //   firstOffset <= flushedEndOffset <= highWatermark, durableEndOffset <= logEndOffset
+  //   storedHighWatermark <= highWatermark
+  //   untruncatedFrom, tombstoneRemoval.endOffset <= logEndOffset
+  //
+  // A follower may learn of a commit before its own fsync, so the high watermark may pass the durable end.
+  #logEndOffset = FIRST_OFFSET;
+  #durableEndOffset = FIRST_OFFSET;
+  #highWatermark = FIRST_OFFSET;
+  #storedHighWatermark = FIRST_OFFSET;
+  #isHighWatermarkRestored = false;
+  #untruncatedFrom = FIRST_OFFSET;
+  #tombstoneRemoval: TombstoneRemoval = { endOffset: FIRST_OFFSET };
+  /** At least `firstOffset` once the metadata is applied, and past the log end on a replica that lags far enough. */
+  #logStartOffset = FIRST_OFFSET;
   /** The log start offset in the metadata. */
   #deletedTo = FIRST_OFFSET;
   /** See `expireTo`. */
   #expiredTo = FIRST_OFFSET;
-  #durableEndOffset = offset(0);
-  #highWatermark = offset(0);
-  #isHighWatermarkRestored = false;
 
-  constructor(topic: string, partition: number, topicId: string = NO_TOPIC_ID) {
+  constructor(
+    topic: string,
+    partition: number,
+    topicId: string = NO_TOPIC_ID,
+    { group = 0, series = 0 }: { readonly group?: number; readonly series?: number } = {},
+  ) {
     this.topic = topic;
     this.partition = partition;
     this.topicId = topicId;
     this.key = partitionKey(topic, partition);
     this.flushed = new FlushedPart(this);
+    this.#group = group;
+    this.#series = series;
+  }
+
+  /** The number of the Raft group that replicates the log; 0 in "isr" mode. It is part of the files' names. */
+  get group(): number {
+    return this.#group;
+  }
+
+  set group(group: number) {
+    if (group !== this.#group && this.#batches.length > 0)
+      this.#fail(`only an empty log can move to Raft group ${group}`);
+    this.#group = group;
+  }
+
+  /** Distinguishes the segment files from those of a log that this one has replaced, or will replace. */
+  get series(): number {
+    return this.#series;
+  }
+
+  /** The records that are being copied from the group's leader, and are not part of this log yet. */
+  get incoming(): ReplicaLog | null {
+    return this.#incoming;
+  }
+
+  /** Null until the log is large enough to need one (see `joinFlushed`). */
+  get producerCheckpoint(): ProducerCheckpoint | null {
+    return this.#producerCheckpoint;
+  }
+
+  /** The log's place in the order of the broker's replicas. */
+  get rank(): number {
+    return this.#rank;
   }
 
   /** The batches in offset order, whose `bytes` are null if they are only on disk. The array is live. */
@@ -240,6 +263,11 @@ export class ReplicaLog {
   /** The first stored offset. Deleted records keep their space until their whole segment can be removed. */
   get firstOffset(): Offset {
     return this.#batches[0]?.baseOffset ?? this.#logEndOffset;
+  }
+
+  /** The first offset that clients can read. The metadata determines which records are deleted. */
+  get logStartOffset(): Offset {
+    return this.#logStartOffset;
   }
 
   /** The offset of the next record (Kafka: LEO). */
@@ -265,6 +293,21 @@ export class ReplicaLog {
     return this.#isHighWatermarkRestored;
   }
 
+  /** The high watermark that was last written to the WAL, or recovered from it. */
+  get storedHighWatermark(): Offset {
+    return this.#storedHighWatermark;
+  }
+
+  /** Recovery cuts the segments at a truncation that is still in the WAL, but never after this offset. */
+  get untruncatedFrom(): Offset {
+    return this.#untruncatedFrom;
+  }
+
+  /** Not persisted, so any compacted batch that is recovered or replicated is assumed to have held a tombstone. */
+  get tombstoneRemoval(): TombstoneRemoval {
+    return this.#tombstoneRemoval;
+  }
+
   /** Consumers that read only committed transactions may fetch up to this offset (Kafka: LSO). */
   get lastStableOffset(): Offset {
     const unstable = Math.max(this.producers.transactions.firstUnstableOffset, this.logStartOffset);
@@ -286,6 +329,19 @@ export class ReplicaLog {
     return this.flushed.neededSequence;
   }
 
+  /** Gives the log its rank, and reports its changes to `onChange`. */
+  track(rank: number, onChange: () => void): void {
+    if (this.#rank !== 0) this.#fail("a log must belong to one broker");
+    this.#rank = rank;
+    this.#onChange = onChange;
+    onChange();
+  }
+
+  /** Wakes the requests and the background work that depend on this partition. */
+  noteChange(): void {
+    this.#onChange();
+  }
+
   /** Sets the log start offset. Records before it count as deleted. */
   startAt(logStartOffset: Offset): void {
     this.#deletedTo = logStartOffset;
@@ -293,7 +349,7 @@ export class ReplicaLog {
   }
 
   #updateLogStart(): void {
-    this.logStartOffset = offset(Math.max(this.#deletedTo, this.#expiredTo, this.firstOffset));
+    this.#logStartOffset = offset(Math.max(this.#deletedTo, this.#expiredTo, this.firstOffset));
     this.#forgetDeletedTransactions();
     this.noteChange();
   }
@@ -324,7 +380,7 @@ export class ReplicaLog {
     this.#updateLogStart();
   }
 
-  /** Adds a batch that starts at `logEndOffset`, without writing it to disk. Only the broker calls this. */
+  /** Adds a batch that starts at `logEndOffset`, without writing it to disk. */
   append(batch: StoredBatch): void {
     const { baseOffset, lastOffset, leaderEpoch, sequence } = batch;
     const { lastEpoch } = this;
@@ -342,8 +398,50 @@ export class ReplicaLog {
     this.producers.appended(batch);
     this.noteChange();
     if (!isCompacted(batch)) return;
-    this.tombstoneRemoval = { endOffset: this.logEndOffset };
+    this.noteTombstoneRemoval(this.logEndOffset);
     this.#forgetDeletedTransactions();
+  }
+
+  /** Called before tombstones below `end` disappear from the log. */
+  noteTombstoneRemoval(end: Offset): void {
+    if (end > this.#logEndOffset) this.#fail("a removed tombstone must be inside the log");
+    this.#tombstoneRemoval = { endOffset: offset(Math.max(end, this.#tombstoneRemoval.endOffset)) };
+  }
+
+  /** Keeps a copy from the group's leader beside this log. */
+  attachCopy(copy: ReplicaLog): void {
+    if (this.#incoming !== null) this.#fail("a log has at most one incoming copy");
+    if (copy.key !== this.key) this.#fail(`a copy of ${copy.key} belongs to another log`);
+    this.#incoming = copy;
+  }
+
+  /** Removes the incoming copy, and returns it; null if there is none. */
+  detachCopy(): ReplicaLog | null {
+    const copy = this.#incoming;
+    this.#incoming = null;
+    return copy;
+  }
+
+  /** Makes the incoming copy part of the log, and returns the files that it replaces; null if it continues them. */
+  adoptCopy(): readonly string[] | null {
+    const copy = this.#incoming ?? this.#fail("there is no copy to adopt");
+    if (copy.flushedEndOffset !== copy.logEndOffset) this.#fail("a copy must be in its segments");
+    const replaced = copy.series === this.#series ? null : this.flushed.takeFiles();
+    if (replaced !== null) {
+      this.truncate(FIRST_OFFSET, true);
+      this.beginAt(copy.firstOffset);
+      this.#series = copy.series;
+    }
+    // Only a prefix of a log can be evicted.
+    this.dropFromMemory(0);
+    for (const batch of copy.batches) this.append(batch);
+    this.flushed.recover([...this.flushed.files, ...copy.flushed.files], copy.logEndOffset);
+    // The entries before the copy's checkpoint no longer list their producers.
+    this.#producerCheckpoint = copy.producerCheckpoint ?? this.#producerCheckpoint;
+    this.producers.transactions.continueWith(copy.producers.transactions, copy.firstOffset);
+    this.producers.restore(copy.producers.batches);
+    this.#incoming = null;
+    return replaced;
   }
 
   /** Builds the message only on failure, because building it for every batch would dominate `append`. */
@@ -363,8 +461,18 @@ export class ReplicaLog {
   /** Sets the high watermark of a recovered log. */
   restoreHighWatermark(to: Offset): void {
     this.raiseHighWatermark(to);
-    this.storedHighWatermark = to;
+    this.#storedHighWatermark = to;
     this.#isHighWatermarkRestored = true;
+  }
+
+  /** Sets the offset of a recovered log's last truncation that is still in the WAL. */
+  restoreTruncation(to: Offset): void {
+    this.#untruncatedFrom = to;
+  }
+
+  /** Called when the current high watermark has been appended to the WAL. */
+  noteHighWatermarkStored(): void {
+    this.#storedHighWatermark = this.#highWatermark;
   }
 
   /** Returns true if the high watermark advanced. It never decreases and never passes the log end offset. */
@@ -394,15 +502,15 @@ export class ReplicaLog {
     this.#logEndOffset = offset((batches.at(-1)?.lastOffset ?? -1) + 1);
     this.#droppedCount = Math.min(this.#droppedCount, batches.length);
     const end = this.logEndOffset;
-    this.untruncatedFrom = end;
+    this.#untruncatedFrom = end;
     this.flushed.cut(end);
     while ((this.#epochs.at(-1)?.startOffset ?? -1) >= end) this.#epochs.pop();
     if (this.#durableEndOffset > end) this.#durableEndOffset = end;
     if (this.#highWatermark > end) this.#highWatermark = end;
-    if (this.storedHighWatermark > end) this.storedHighWatermark = end;
+    if (this.#storedHighWatermark > end) this.#storedHighWatermark = end;
     if (this.#expiredTo > end) this.#expiredTo = end;
-    if (this.tombstoneRemoval.endOffset > end) this.tombstoneRemoval = { endOffset: end };
-    if (batches.length === 0) this.producerCheckpoint = null;
+    if (this.tombstoneRemoval.endOffset > end) this.#tombstoneRemoval = { endOffset: end };
+    if (batches.length === 0) this.#producerCheckpoint = null;
     const start = this.producerCheckpoint?.truncate(end);
     this.producers.rebuild(batches.slice(this.#batchAt(start?.offset ?? 0)), start);
     this.producers.transactions.replicatedTo(this.#highWatermark);
@@ -466,6 +574,12 @@ export class ReplicaLog {
       next = lastOffset + 1;
     }
     if (next !== end) this.#fail("a replacement must end where the replaced batches end");
+  }
+
+  /** Like `checkpointProducers`, but creates the checkpoint if the log has none. */
+  requireCheckpoint(end: Offset): void {
+    this.#producerCheckpoint ??= new ProducerCheckpoint();
+    this.checkpointProducers(end);
   }
 
   /** Advances `producerCheckpoint`, if there is one, and drops the `producerBatches` that it has passed. */

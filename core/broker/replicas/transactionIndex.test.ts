@@ -31,8 +31,9 @@ function abort(producerId: number, producerEpoch = 0): Uint8Array {
   return encodeMarker({ producerId, producerEpoch, ...marker });
 }
 
-function logOf(batches: readonly Uint8Array[]): ReplicaLog {
+function logOf(batches: readonly Uint8Array[], group = 0): ReplicaLog {
   const log = new ReplicaLog("orders", 0);
+  log.group = group;
   for (const batch of batches) append(log, batch);
   log.raiseHighWatermark(log.logEndOffset);
   return log;
@@ -128,9 +129,8 @@ test.each([
 ])(
   "a log that %s replicates has the right open transactions after a deletion",
   (_, group, open) => {
-    const log = logOf([data(1), data(2)]);
-    log.group = group;
-    log.tombstoneRemoval = { endOffset: log.logEndOffset };
+    const log = logOf([data(1), data(2)], group);
+    log.noteTombstoneRemoval(log.logEndOffset);
     log.startAt(offset(1));
     expect([...log.producers.transactions.open.keys()]).toEqual(open);
   },

@@ -3,7 +3,6 @@ import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import { sum } from "../../base/numbers.ts";
-import { ProducerCheckpoint } from "../replicas/producerCheckpoint.ts";
 import { BATCHES_KEPT, isMarker, sequencedPart } from "../replicas/producerStates.ts";
 import type { SequencedBatch } from "../replicas/sequencedBatch.ts";
 import type { HeldBatch, ReplicaLog, StoredBatch } from "../replicas/replicaLog.ts";
@@ -153,6 +152,5 @@ function advanceCheckpoint(log: ReplicaLog, stepBytes: number): void {
   if (last === undefined) return;
   const end = offset(last.lastOffset + 1);
   if (log.bytesBetween(end, evictedEnd) < stepBytes) return;
-  log.producerCheckpoint ??= new ProducerCheckpoint();
-  log.checkpointProducers(end);
+  log.requireCheckpoint(end);
 }

@@ -74,7 +74,7 @@ describe("a flush", () => {
   });
 
   test("rolls segments at the topic's segment size", () => {
-    node.log(0).segmentBytesMax = 150;
+    node.log(0).flushed.segmentBytesMax = 150;
     commit(7);
     node.flusher.tick();
     operations();
@@ -86,7 +86,7 @@ describe("a flush", () => {
     [138, [0, 2]],
     [10, [0, 1, 2]],
   ])("rolls a segment of %i bytes before a batch would overflow it", (sizeBytes, baseOffsets) => {
-    node.log(0).segmentBytesMax = sizeBytes;
+    node.log(0).flushed.segmentBytesMax = sizeBytes;
     for (let count = 0; count < 3; count++) {
       commit(1);
       node.flusher.tick();
@@ -97,11 +97,11 @@ describe("a flush", () => {
 
   test("rolls a segment that has become too old", () => {
     commit(1);
-    node.log(0).flushesTo = offset(1);
+    node.log(0).flushed.flushesTo = offset(1);
     node.flusher.tick();
     operations();
     expect(node.log(0).flushedEndOffset).toBe(1);
-    node.log(0).isSegmentOver = true;
+    node.log(0).flushed.closeSegment();
     commit(3);
     node.flusher.tick();
     operations();

@@ -135,7 +135,8 @@ export class SegmentFlusher implements DiskUser {
       // A Raft group's snapshot records where its segments end.
       const hasCommitted = log.group === 0 && log.highWatermark > log.firstOffset;
       if (hasCommitted) records.push(highWatermarkRecord(log));
-      else if (log.isInWal) records.push({ kind: "openReplica", topic, partition, topicId });
+      else if (log.flushed.isInWal)
+        records.push({ kind: "openReplica", topic, partition, topicId });
     }
     return records;
   }
@@ -164,9 +165,8 @@ export class SegmentFlusher implements DiskUser {
 
   /** Removes the files of a log's incoming copy, once the WAL is durable up to `sequence`. */
   discardIncoming(log: ReplicaLog, sequence: number = this.#parts.wal.durableSequence): void {
-    const { incoming } = log;
+    const incoming = log.detachCopy();
     if (incoming === null) return;
-    log.incoming = null;
     this.#deleted.push(incoming);
     incoming.truncate(FIRST_OFFSET, true);
     incoming.flushed.discard(sequence);
@@ -174,7 +174,7 @@ export class SegmentFlusher implements DiskUser {
 
   /** Flushes all of a log's committed batches, without waiting for a tick. */
   flushNow(log: ReplicaLog): void {
-    log.flushesTo = log.highWatermark;
+    log.flushed.flushesTo = log.highWatermark;
     log.noteChange();
     if (!this.#due.includes(log)) this.#due.push(log);
   }
@@ -185,8 +185,6 @@ export class SegmentFlusher implements DiskUser {
     openInWal(wal, log);
     wal.append({ kind: "truncateReplica", topic, partition, toOffset: FIRST_OFFSET });
     wal.requestSync();
-    // The next records under this name may belong to another topic.
-    log.isInWal = false;
   }
 
   /** Schedules files for removal before new files can reuse their names. */
@@ -276,7 +274,6 @@ export class SegmentFlusher implements DiskUser {
     const { file } = log.flushed.lastFile;
     this.indexes.flushed(log, file, batches);
     log.dropFromMemory(config.partitionMemoryBytes);
-    if (log.neededSequence === Number.POSITIVE_INFINITY) log.isInWal = false;
     const { topic, partition, flushedEndOffset: toOffset } = log;
     if (out.wantsEvents && toOffset > fromOffset && !this.#isIncoming(log)) {
       out.event({ kind: "batchesFlushed", topic, partition, fromOffset, toOffset, file });
@@ -296,7 +293,7 @@ export class SegmentFlusher implements DiskUser {
     if (log.flushed.isCutOpen || deletedFiles(log) > 0) return true;
     if (log.flushableBytes === 0) return false;
     if (hasEnoughToFlush(log, this.#parts.config)) return true;
-    if (log.flushedEndOffset < log.flushesTo) return true;
+    if (log.flushedEndOffset < log.flushed.flushesTo) return true;
     return log.neededSequence < this.#overdueBefore;
   }
 
@@ -383,7 +380,7 @@ export class SegmentFlusher implements DiskUser {
     if (flushed.nextCut() !== null || count === 0) return null;
     const { file, baseOffset } = required(flushed.files[count], "a log must keep a segment");
     assert(baseOffset <= log.logStartOffset, "only segments of deleted records may be removed");
-    const isNeeded = log.group > 0 && baseOffset >= log.snapshotSegmentsEnd;
+    const isNeeded = log.group > 0 && baseOffset >= flushed.snapshotSegmentsEnd;
     assert(!isNeeded, "a segment must not be removed while its group's snapshot ends in it");
     const to = partitionFileName(log, baseOffset, true);
     const { topic, partition, firstOffset: fromOffset } = log;
@@ -406,7 +403,7 @@ export class SegmentFlusher implements DiskUser {
     const { topic, topicId, partition } = log;
     const last = log.flushed.files.at(-1);
     const usedBytes = lastSegmentBytes(log);
-    const freeBytes = Math.min(config.segmentBytesMax, log.segmentBytesMax) - usedBytes;
+    const freeBytes = Math.min(config.segmentBytesMax, log.flushed.segmentBytesMax) - usedBytes;
     const batches = log.nextFlush(freeBytes);
     const [first, newest] = [batches[0], batches.at(-1)];
     assert(first?.baseOffset === baseOffset, "a flush must continue the log's segments");
@@ -415,7 +412,7 @@ export class SegmentFlusher implements DiskUser {
     assert(endOffset <= log.durableEndOffset, "only durable records may be flushed");
     // As in Kafka, a segment rolls before it would overflow. An empty one takes a batch of any size.
     const isFull = usedBytes > 0 && first.sizeBytes > freeBytes;
-    if (last === undefined || isFull || log.isSegmentOver) {
+    if (last === undefined || isFull || log.flushed.isSegmentOver) {
       const isFirst = last === undefined && !log.flushed.continuesLog;
       const file = partitionFileName(log, baseOffset, isFirst);
       const header = encodeSegmentHeader({ ...owner, topic, topicId, partition, baseOffset });
@@ -425,7 +422,6 @@ export class SegmentFlusher implements DiskUser {
         { kind: "create", file },
         () => {
           log.flushed.begun(begun);
-          log.isSegmentOver = false;
           this.indexes.begun(log, file, header);
           this.#namesChanged();
         },
@@ -486,7 +482,9 @@ function hasEnoughToFlush(
 ): boolean {
   const bytes = log.flushableBytes;
   if (bytes === 0) return false;
-  return bytes >= partitionFlushBytes || lastSegmentBytes(log) + bytes > log.segmentBytesMax;
+  return (
+    bytes >= partitionFlushBytes || lastSegmentBytes(log) + bytes > log.flushed.segmentBytesMax
+  );
 }
 
 /** The size of the batches in the last segment file. */
@@ -500,7 +498,8 @@ function lastSegmentBytes({ flushed }: ReplicaLog): number {
  * the log end offset.
  */
 function deletedFiles(log: ReplicaLog): number {
-  const { flushed, group, logStartOffset, snapshotSegmentsEnd } = log;
+  const { flushed, group, logStartOffset } = log;
+  const { snapshotSegmentsEnd } = flushed;
   const neededFrom = group > 0 ? Math.min(logStartOffset, snapshotSegmentsEnd - 1) : logStartOffset;
   const isKept = ({ baseOffset, endOffset }: PartitionFile): boolean =>
     baseOffset <= neededFrom && baseOffset < endOffset;

@@ -64,7 +64,7 @@ describe("a broker stops before it writes", () => {
     for (const value of ["1", "2"]) cluster.write("key", value);
     const log = cluster.logOf();
     vi.spyOn(ReplicaLog.prototype, "nextFlush").mockReturnValue([log.batches[1] as HeldBatch]);
-    log.flushesTo = log.highWatermark;
+    log.flushed.flushesTo = log.highWatermark;
     const reason = "a flush must continue the log's segments";
     expect(untilStopped(cluster, 1)).toEqual({ reason, operations: [] });
     expectIntact(cluster, ["1", "2"]);

@@ -88,9 +88,7 @@ function* copyOf(
   if (continuesLog && first.baseOffset !== endOffset) return null;
   // These may be the files of a log that a snapshot has replaced.
   if (!hasSegments && last.lastOffset < endOffset) return null;
-  const copy = new ReplicaLog(place.topic, place.partition, place.topicId);
-  copy.group = group;
-  copy.series = series;
+  const copy = new ReplicaLog(place.topic, place.partition, place.topicId, { group, series });
   copy.flushed.continuesLog = continuesLog;
   copy.beginAt(first.baseOffset);
   if (continuesLog) copy.producers.restore(producers);
@@ -110,9 +108,8 @@ function attach(copy: ReplicaLog, logs: Map<PartitionKey, ReplicaLog>): boolean 
   const key = partitionKey(topic, partition);
   const known = logs.get(key);
   if (known !== undefined && (known.group !== group || known.incoming !== null)) return false;
-  const log = known ?? new ReplicaLog(topic, partition, topicId);
-  log.group = group;
-  log.incoming = copy;
+  const log = known ?? new ReplicaLog(topic, partition, topicId, { group });
+  log.attachCopy(copy);
   logs.set(key, log);
   return true;
 }

@@ -201,9 +201,7 @@ function* assemble(
   leftovers: string[],
 ): Steps<ReplicaLog | string> {
   const { batches: stored, files: storedFiles, names, newIndexes, problem } = segments;
-  const log = new ReplicaLog(topic, partition, topicId);
-  log.group = segments.group;
-  log.series = segments.series;
+  const log = new ReplicaLog(topic, partition, topicId, segments);
   const lacks = (at: number): string => `Record ${at} of ${log.key} is missing from the log.`;
   if (missing !== null) return lacks(missing);
   if (start === null && problem !== null) return `${problem}.`;
@@ -228,7 +226,7 @@ function* assemble(
   for (const name of names) if (!needed.has(name)) leftovers.push(name);
   for (const [file, index] of newIndexes) log.flushed.newIndexes.set(file, index);
   log.flushed.recover(files, kept.length === 0 ? log.firstOffset : end);
-  log.untruncatedFrom = cuts.at(-1) ?? log.logEndOffset;
+  log.restoreTruncation(cuts.at(-1) ?? log.logEndOffset);
   // Everything that was recovered is durable, and only committed batches were flushed.
   log.makeDurable(Number.POSITIVE_INFINITY);
   log.restoreHighWatermark(offset(Math.max(highWatermark, log.flushedEndOffset)));

@@ -1,6 +1,5 @@
 import { leaderEpoch, offset } from "../../base/ids.ts";
 import type { PartitionFile } from "../../broker/replicas/flushedPart.ts";
-import { ProducerCheckpoint } from "../../broker/replicas/producerCheckpoint.ts";
 import { FIRST_OFFSET, ReplicaLog } from "../../broker/replicas/replicaLog.ts";
 import type { StoredBatch } from "../../broker/replicas/replicaLog.ts";
 import { joinFlushed } from "../../broker/segments/joinedBatches.ts";
@@ -182,12 +181,11 @@ export class ScratchLog {
     const from = Math.max(log.producerCheckpoint?.offset ?? 0, log.firstOffset);
     const end = Math.min(this.#anyBoundary(from), this.flushedEnd);
     if (end <= from) return;
-    log.producerCheckpoint ??= new ProducerCheckpoint();
-    log.checkpointProducers(offset(end));
+    log.requireCheckpoint(offset(end));
     this.checkpoints.push(end);
     const isListed = ({ baseOffset, producerBatches = [] }: StoredBatch): boolean =>
       from <= baseOffset && baseOffset < end && producerBatches.length > 0;
-    if (log.producerCheckpoint.offset !== end || log.batches.some(isListed))
+    if (log.producerCheckpoint?.offset !== end || log.batches.some(isListed))
       this.wrong ??= `the wrong producer checkpoint for offset ${end}`;
   }
 
