@@ -4,7 +4,7 @@ import type { Route } from "../../ui/route.ts";
 import type { LessonOpening } from "../lessons/openLesson.ts";
 import type { LiveRun, LiveRunHost } from "../live/liveRun.ts";
 import type { ObservedCluster } from "../live/observedCluster.ts";
-import type { Notebook } from "../run/notebook.ts";
+import type { Notebook } from "../notes/notebook.ts";
 import type { WorkerLike } from "../session/port.ts";
 import { resultOfTask } from "../session/tasks.ts";
 import { openHere } from "../share/openHere.ts";
@@ -58,7 +58,7 @@ export async function load(
   const { value } = loaded;
   const { caption, notes } = value.opening;
   if (value.lesson !== undefined || (caption === "" && notes === undefined)) return loaded;
-  const { openNotebook } = await import("../run/notebook.ts");
+  const { openNotebook } = await import("../notes/notebook.ts");
   return map(openNotebook(value.opening), (notebook) => ({ ...value, notebook }));
 }
 

@@ -3,7 +3,7 @@ import type { PageState } from "../../ui/page.ts";
 import type { LessonPlayer } from "../lessons/play/lessonPlayer.ts";
 import type { Loaded } from "../navigation/load.ts";
 import type { BranchFrame, Frame } from "../session/protocol.ts";
-import type { Notebook } from "./notebook.ts";
+import type { Notebook } from "../notes/notebook.ts";
 
 /** Everything that the page knows about one run, outside the store. The next run starts with a new object. */
 export interface OpenRun extends Loaded {

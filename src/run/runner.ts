@@ -31,7 +31,7 @@ import { describeEditedFailure, describeFailure, downloadFailed } from "./failur
 import { fullProblem } from "./fullRun.ts";
 import { Links } from "./links.ts";
 import { Messages } from "./messages.ts";
-import type { Notebook } from "./notebook.ts";
+import type { Notebook } from "../notes/notebook.ts";
 import { openReport } from "./openReport.ts";
 import { createOpenRun } from "./openRun.ts";
 import type { OpenRun } from "./openRun.ts";
@@ -222,7 +222,7 @@ export class Runner {
     if (run.notebook === undefined) {
       // The note belongs to the time of the click, however long the download takes.
       this.playback.send({ type: "pause" });
-      const code = await import("./notebook.ts").catch(() => null);
+      const code = await import("../notes/notebook.ts").catch(() => null);
       if (run !== this.#run) return;
       const opened = code?.openNotebook(run.opening);
       if (!opened?.ok) {

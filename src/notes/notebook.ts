@@ -18,9 +18,9 @@ import type { Parsed } from "../share/parsed.ts";
 import { formatSelection, METADATA } from "../share/selectionParameter.ts";
 import type { SharedRun } from "../share/sharedRun.ts";
 import { captionNotes, countError, inTimeOrder } from "../share/storedNotes.ts";
-import { NoteScripts } from "./noteScripts.ts";
-import type { Script } from "./noteScripts.ts";
-import type { Selector } from "./selector.ts";
+import { NoteScripts } from "./noteScript.ts";
+import type { Script } from "./noteScript.ts";
+import type { Selector } from "../run/selector.ts";
 
 interface NotebookParts {
   readonly run: {
