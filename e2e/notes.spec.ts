@@ -73,6 +73,38 @@ test("a run with notes travels as a link, and plays by keys, on the stage and em
   }
 });
 
+test("an author inserts and deletes an action, and the link keeps the rest", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?seed=9&paused=1");
+  await addNote(page, "Healthy for 2 s.");
+  await cluster.kill("n2");
+  await cluster.runFor(1);
+  await addNote(page, "n2 is down.");
+  await cluster.runFor(1);
+  await cluster.restart("n2");
+  await addNote(page, "n2 is back.");
+  await page.getByRole("button", { name: /^Note 2, at/ }).click();
+  await expect(page.locator(".note-text")).toHaveText("n2 is down.");
+  await cluster.restart("n2");
+
+  await button(page, "Share").click();
+  await expect(page.getByRole("dialog")).toContainText("have the script and all 3 notes");
+  await page.keyboard.press("Escape");
+  await button(page, "Keep it in the script").click();
+  await expect(panel(page)).toContainText("Check note 3.");
+  await expect(panel(page).getByRole("listitem")).toContainText("No longer applies");
+  await page.getByRole("button", { name: /^Delete the action/ }).click();
+  await expect(panel(page).getByRole("listitem")).toHaveCount(0);
+  await page.keyboard.press("z");
+  await expect(panel(page).getByRole("listitem")).toHaveCount(1);
+
+  await button(page, "Edit").click();
+  await page.getByText("The script’s actions (3)").click();
+  await expect(panel(page).getByRole("listitem")).toHaveCount(3);
+});
+
 test("a note stays text, and one that is too long is rejected with its count", async ({
   cluster,
   page,

@@ -225,7 +225,16 @@ export interface PlaybackState {
 export type StepUnit = "event" | "ready" | "tick";
 
 /** The formats for sharing a run. A link that would be too long is saved as a file instead. */
-export type ShareKind = "link" | "run" | "perfetto" | "shiviz" | "playwright" | "story" | "embed";
+/** Outside a script, "link" has the script, and "branch" the branch on screen without notes. */
+export type ShareKind =
+  | "link"
+  | "branch"
+  | "run"
+  | "perfetto"
+  | "shiviz"
+  | "playwright"
+  | "story"
+  | "embed";
 
 /** An action in the past forks the run, and the previous future is kept as a branch. */
 interface BranchState {
@@ -329,7 +338,8 @@ export type Intent =
   | { readonly kind: "switchBranch"; readonly name: string }
   /** Starts a branch in the past without an action. Later events stay on the old branch. */
   | { readonly kind: "fork" }
-  | { readonly kind: "undo" | "redo" }
+  /** With `skipsNotes`, it undoes the last action even if a note was edited after it. */
+  | { readonly kind: "undo" | "redo"; readonly skipsNotes?: boolean }
   | { readonly kind: "dismissToast" | "dismissProblem" };
 
 /** A record whose partition is chosen by its key. */

@@ -381,7 +381,7 @@ describe("a lesson", () => {
 
   test("withdraws its text when the user changes the run, until they return", async () => {
     app.dispatch({ kind: "act", action: { kind: "powerCut" } });
-    await until("astray", 0);
+    await until("offScript", 0);
     expect(lessonState()?.question).toBeNull();
     lesson({ kind: "retry" });
     await until("predict", 0);
@@ -514,7 +514,7 @@ describe("an exercise", () => {
     await start(`?lesson=${NAME}&step=exercise`);
     app.dispatch({ kind: "seek", atUs: 1_000_000 });
     app.dispatch({ kind: "act", action: { kind: "kill", node: 2 } });
-    await until("astray", STEP_COUNT);
+    await until("offScript", STEP_COUNT);
   });
 
   test("may end in an invariant violation", async () => {

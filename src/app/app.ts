@@ -86,6 +86,11 @@ export class App implements PagePort {
       follow: (partition) => selector.follow(partition),
       share: (what) => void links.share(what),
       note: (intent) => void runner.editNotes(intent),
+      travel: (by, skipsNotes, inRun) => {
+        const editor = runner.run?.notebook?.editor;
+        if (editor === undefined) inRun();
+        else editor.travel(by, skipsNotes, inRun);
+      },
       applyTheme,
       showToast,
     });

@@ -52,6 +52,7 @@ function setUp() {
     openShipped: () => {},
     share: () => {},
     note: () => {},
+    travel: (_, __, inRun) => inRun(),
     applyTheme: () => {},
     showToast: ({ text }) => void toasts.push(text),
   });

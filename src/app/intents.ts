@@ -40,6 +40,8 @@ export interface IntentParts {
   readonly openShipped: () => void;
   readonly share: (what: ShareKind) => void;
   readonly note: (intent: NoteIntent) => void;
+  /** Undoes or redoes an edit of the run's notes, or else calls `inRun`. */
+  readonly travel: (by: -1 | 1, skipsNotes: boolean, inRun: () => void) => void;
   readonly applyTheme: (theme: PageState["theme"]) => void;
   readonly showToast: (toast: Toast) => void;
 }
@@ -133,7 +135,8 @@ function dispatch(intent: Intent, parts: IntentParts): void {
       // A step that is still playing would otherwise continue from the earlier state.
       if (isManual) playback.send({ type: "jump" });
       dropToast(store);
-      return player.jump(intent);
+      const { kind, skipsNotes = false } = intent;
+      return parts.travel(kind === "undo" ? -1 : 1, skipsNotes, () => player.jump({ kind }));
     }
 
     case "follow":

@@ -132,7 +132,7 @@ export class Navigator {
     storeHome("lab");
     const { usableRun: run } = this.#runner;
     const { lesson, route } = state;
-    const isOwn = lesson?.phase === "exercise" || lesson?.phase === "astray";
+    const isOwn = lesson?.phase === "exercise" || lesson?.phase === "offScript";
     const staysBehind =
       (lesson?.name === FIRST_VISIT.name && !isOwn) ||
       lesson?.phase === "experiment" ||

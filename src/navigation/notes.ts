@@ -7,6 +7,7 @@ import type { ScrollTops } from "../../ui/route.ts";
 import type { NotesState } from "../../ui/screens/notes/notes.ts";
 import type { Detour } from "../../ui/screens/stage/stageState.ts";
 import type { Answers } from "../lessons/play/lessonState.ts";
+import type { NoteScript } from "../notes/noteScript.ts";
 import { session } from "../../ui/shared/browserStorage.ts";
 import { splitAddress } from "../share/address.ts";
 import { parseJson } from "../share/parsed.ts";
@@ -27,6 +28,8 @@ interface Notes {
   readonly answers: Answers;
   /** By run: the answers to its notes' questions, and the note that is being typed. */
   readonly notebook: Pick<NotesState, "chosen" | "draft">;
+  /** By run: the versions of its notes and actions, and the index of the current one. */
+  readonly versions: { readonly list: readonly NoteScript[]; readonly at: number } | null;
 }
 
 export function storeNote<Kind extends keyof Notes>(

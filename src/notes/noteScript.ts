@@ -1,90 +1,54 @@
 import { isEqual } from "@chronik/core/base";
-import type { Run } from "@chronik/core/sim";
+import type { Action } from "@chronik/core/sim";
 import type { Note } from "../../ui/screens/notes/notes.ts";
+import { divergedAtUs } from "../session/scriptedRun.ts";
+import { parseSelection } from "../share/selectionParameter.ts";
 
-/** Notes, with the run that they describe. */
-export interface Script {
+/** One version of an author's lesson: the notes, and the actions that they describe. */
+export interface NoteScript {
+  readonly actions: readonly Action[];
   readonly notes: readonly Note[];
-  readonly run: Run;
-  /** The branch that has this run; null if none has it any more. */
-  readonly branch: string | null;
+  /** A caption describes the whole run, whatever its actions are. */
+  readonly isCaption: boolean;
+  /** The times of the notes that the author has not confirmed since an earlier action changed. */
+  readonly uncheckedUs: readonly number[];
 }
 
-interface Branch {
-  readonly name: string;
-  readonly run: Run;
+/** The run counts these objects, so after a change the same number means another one. */
+const NUMBERED =
+  /^(metadata:)?(event|message|delivery|request|retry|record|duplicate|watermark):\d+$/;
+
+/** The script with other actions. Every note stays. */
+export function withActions(script: NoteScript, actions: readonly Action[]): NoteScript {
+  const changedAtUs = divergedAtUs(script.actions, actions);
+  const timesOf = (some: readonly Action[]): Set<number> => new Set(some.map(({ atUs }) => atUs));
+  const [before, after] = [timesOf(script.actions), timesOf(actions)];
+  const notes = script.notes.map((note) => {
+    // A time shows its actions, so a note has to move before the one that was taken while it was shown.
+    const isOvertaken = note.atUs > 0 && after.has(note.atUs) && !before.has(note.atUs);
+    const moved = isOvertaken ? { ...note, atUs: note.atUs - 1 } : note;
+    return moved.atUs < changedAtUs ? moved : withoutNumbers(moved, changedAtUs);
+  });
+  const later = notes.flatMap(({ atUs }) => (atUs < changedAtUs ? [] : atUs));
+  return { ...script, actions, notes, uncheckedUs: [...script.uncheckedUs, ...later] };
 }
 
-/** Decides which notes belong to which branch, so that neither a fork nor Undo loses one. */
-export class NoteScripts {
-  #current: Script;
-  #others: readonly Script[] = [];
-  #branch: Branch;
-  /** The time from which the branch on screen differs from the script. */
-  #divergedAtUs = Infinity;
-
-  constructor(notes: readonly Note[], branch: Branch) {
-    this.#current = { notes, run: branch.run, branch: branch.name };
-    this.#branch = branch;
-  }
-
-  get current(): Script {
-    return this.#current;
-  }
-
-  /** The scripts that the author has left by writing notes on another branch. */
-  get others(): readonly Script[] {
-    return this.#others;
-  }
-
-  get isAstray(): boolean {
-    return this.#divergedAtUs <= (this.#current.notes.at(-1)?.atUs ?? -1);
-  }
-
-  /** The notes that hold on the branch on screen. */
-  get valid(): readonly Note[] {
-    const { notes, run } = this.#current;
-    if (!this.isAstray) return notes;
-    const endUs = this.#divergedAtUs;
-    // A time shows its actions, so a note at the time of the fork has to move before it.
-    const isFree = endUs > 0 && !run.actions.some(({ atUs }) => atUs === endUs);
-    return notes.flatMap((note) =>
-      note.atUs < endUs ? note : note.atUs === endUs && isFree ? { ...note, atUs: endUs - 1 } : [],
-    );
-  }
-
-  /** Call when another branch is shown, or its actions change. A change after the last note takes the script along. */
-  follow(branch: Branch): void {
-    const { name, run } = branch;
-    if (name === this.#branch.name && run === this.#branch.run) return;
-    this.#branch = branch;
-    const own = this.#others.find((script) => script.branch === name);
-    if (own !== undefined) this.#switchTo(own);
-    this.#divergedAtUs = divergedAtUs(this.#current.run, run);
-    if (!this.isAstray) this.replace(this.#current.notes);
-    else if (this.#current.branch === name) this.#current = { ...this.#current, branch: null };
-  }
-
-  /** Sets the notes of the branch on screen. A script that it has strayed from keeps its own. */
-  write(notes: readonly Note[]): void {
-    if (this.isAstray) this.#others = [...this.#others, this.#current];
-    this.replace(notes);
-  }
-
-  /** Moves the script to the branch on screen, with these notes. */
-  replace(notes: readonly Note[]): void {
-    this.#current = { notes, run: this.#branch.run, branch: this.#branch.name };
-    this.#divergedAtUs = Infinity;
-  }
-
-  #switchTo(script: Script): void {
-    this.#others = [...this.#others.filter((other) => other !== script), this.#current];
-    this.#current = script;
-  }
+/** Replaces a selection that would show an unrelated object with the record of its loss. */
+function withoutNumbers(note: Note, changedAtUs: number): Note {
+  const { select = "", ...rest } = note;
+  const selection = parseSelection(select);
+  if (selection?.kind === "message") return { ...rest, lost: "message" };
+  if (selection?.kind !== "why") return note;
+  const { ref, atUs } = selection.question;
+  return NUMBERED.test(ref) && atUs >= changedAtUs ? { ...rest, lost: "why" } : note;
 }
 
-function divergedAtUs({ actions: some }: Run, { actions: others }: Run): number {
-  const at = some.findIndex((action, index) => !isEqual(action, others[index]));
-  const first = at === -1 ? some.length : at;
-  return Math.min(some[first]?.atUs ?? Infinity, others[first]?.atUs ?? Infinity);
+/** The actions that `others` lacks. Of two equal actions, each needs its own counterpart. */
+export function lacking(actions: readonly Action[], others: readonly Action[]): readonly Action[] {
+  const unmatched = [...others];
+  return actions.filter((action) => {
+    const at = unmatched.findIndex((other) => other.atUs === action.atUs && isEqual(other, action));
+    if (at >= 0) unmatched.splice(at, 1);
+    return at < 0;
+  });
 }

@@ -1,17 +1,16 @@
 import { expect, test, vi } from "vitest";
 import manual from "../../docs/teaching.md?raw";
 import type { Intent } from "../../ui/page.ts";
-import type { Note, NoteIntent } from "../../ui/screens/notes/notes.ts";
 import { encodeBase64Url } from "../share/base64Url.ts";
 import { splitAddress } from "../share/address.ts";
 import { openingOf } from "../share/opening.ts";
 import { HERE } from "../share/origin.ts";
 import { formatRunFile, parseRunFile } from "../share/runFile.ts";
+import { add, edit, send } from "../testing/author.ts";
 import {
   app,
   copied,
   frame,
-  frames,
   nowUs,
   openTabForEachTest,
   reload,
@@ -30,21 +29,6 @@ const move = (kind: "continue" | "back" | "retry"): Intent => ({
   kind: "lesson",
   intent: { kind },
 });
-const edit = (intent: NoteIntent): Intent => ({ kind: "note", intent });
-
-/** Lets the downloads, the worker and the URL follow each intent. */
-async function send(...intents: readonly Intent[]): Promise<void> {
-  for (const intent of intents) {
-    app.dispatch(intent);
-    await vi.dynamicImportSettled();
-    frames(4);
-  }
-  await new Promise((resolve) => setTimeout(resolve, 20));
-  frames(4);
-}
-
-const add = (part: Partial<Note>): Promise<void> =>
-  send(edit({ kind: "add" }), edit({ kind: "type", part }), edit({ kind: "save" }));
 
 const linkWith = (notes: readonly unknown[]): string => {
   const run = { v: 1, seed: 7, options: {}, actions: [], at: 1_000_000, notes };
@@ -125,8 +109,8 @@ test("a link starts at its first note, and Back is the inverse of Forward", asyn
 test("Undo, a reload, a lesson and a second tab lose no note", async () => {
   const all = ["before", "after", "later"];
   await writeLesson();
-  await send({ kind: "undo" });
-  expect(state().notes).toMatchObject({ phase: "astray", validCount: 1, otherBranches: ["A"] });
+  await send({ kind: "undo", skipsNotes: true });
+  expect([state().notes!.phase, state().branch.others[0]!.name]).toEqual(["offScript", "A"]);
   await reload();
   await send();
   expect([texts(), isUp("n2")]).toEqual([all, false]);
@@ -139,25 +123,25 @@ test("Undo, a reload, a lesson and a second tab lose no note", async () => {
   expect([texts(), state().notes!.at, isUp("n2")]).toEqual([all, 0, true]);
 });
 
-test("an action in the past leaves the later notes with their branch", async () => {
+test("an action in the past leaves the script, until a note joins the two", async () => {
   await writeLesson();
   await send(edit({ kind: "open", index: 1 }), { kind: "act", action: { kind: "kill", node: 3 } });
-  expect(state().notes!.phase).toBe("astray");
+  expect(state().notes!.phase).toBe("offScript");
   await send(move("retry"));
   expect([state().notes!.phase, state().notes!.at, isUp("n3")]).toEqual(["shown", 1, true]);
   await send({ kind: "switchBranch", name: "B" });
   await add({ text: "instead" });
-  expect([texts(), state().notes!.otherBranches]).toEqual([["before", "instead"], ["A"]]);
+  expect([texts(), isUp("n3")]).toEqual([["before", "after", "instead", "later"], false]);
   await send({ kind: "switchBranch", name: "A" });
-  expect(texts()).toEqual(["before", "after", "later"]);
+  expect([texts()!.length, state().notes!.phase]).toEqual([4, "offScript"]);
 });
 
 test("the script returns after Undo has shortened its branch in Manual mode", async () => {
   await start("?scenario=paper-manual");
   await send(KILL, { kind: "finishMotion" });
   await add({ text: "down" });
-  await send({ kind: "undo" });
-  expect([state().notes!.phase, isUp("n2")]).toEqual(["astray", true]);
+  await send({ kind: "undo", skipsNotes: true });
+  expect([state().notes!.phase, isUp("n2")]).toEqual(["offScript", true]);
   await send(move("retry"));
   expect([state().notes!.phase, isUp("n2")]).toEqual(["shown", false]);
 });

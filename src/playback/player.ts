@@ -28,7 +28,14 @@ const REST_MS = 120;
 const COMPARE_MS = 200;
 
 /** The page is busy until it shows the outcome of these commands. */
-const ACTING: ReadonlySet<Command["kind"]> = new Set(["act", "undo", "redo", "retract", "follow"]);
+const ACTING: ReadonlySet<Command["kind"]> = new Set([
+  "act",
+  "undo",
+  "redo",
+  "retract",
+  "rewrite",
+  "follow",
+]);
 
 interface PlayerParts {
   readonly port: () => SessionPort;

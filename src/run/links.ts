@@ -26,6 +26,9 @@ interface LinksHost {
 /** Safari allows 100 changes of the history in 30 seconds. */
 const KEEP_INTERVAL_MS = 500;
 
+/** The formats that hold notes. */
+const OF_SCRIPT: ReadonlySet<ShareKind> = new Set(["link", "run", "embed"]);
+
 /** Keeps the open run in its URL and in its shareable link, and shares it. */
 export class Links {
   readonly #host: LinksHost;
@@ -100,16 +103,10 @@ export class Links {
       open.addressAtUs = null;
       return record("replace");
     }
-    const shown = this.#shared(open.branch.run, open.frame);
-    // A URL holds one branch, and a reload must not lose the notes of the script.
-    const script = open.notebook?.leftScript;
-    const shared = script
-      ? { ...shown, run: script.run, notes: script.notes, origin: HERE }
-      : shown;
+    const shared = this.#shared(open.branch.run, open.frame);
     open.addressAtUs = shared.viewAtUs;
     const link = await linkTo(shared);
-    if (open.branch.run !== shown.run || open.addressAtUs !== shared.viewAtUs) return;
-    if (!isEqual(shown.notes, open.notebook?.stored.notes)) return;
+    if (open.addressAtUs !== shared.viewAtUs || !isCurrent(shared, open)) return;
     const { search } = splitAddress(open.address);
     // If the run is too long for a link, the URL keeps the last version that fit.
     if (link !== null) {
@@ -147,17 +144,22 @@ export class Links {
     const { branch, frame, edited, notebook } = this.#open() ?? {};
     if (what === "link" && route.screen === "index")
       return showToast(await shareAddress(currentAddress()));
-    if (what === "link" && route.screen === "lesson" && lesson && lesson.phase !== "astray")
+    if (what === "link" && route.screen === "lesson" && lesson && lesson.phase !== "offScript")
       return showToast(await shareAddress(lesson.address));
     if (edited !== undefined) return showToast(EDITED_TOAST);
     if (what === "perfetto" || what === "shiviz")
       return this.#player.send({ kind: "export", what });
     if (!branch || !frame || world === null) return showToast(toast("There is no run to share."));
-    if (notebook?.saveDraft() === false)
-      return showToast(toast("The open note cannot be saved.", "Correct or cancel it first."));
-    const shared = { ...this.#shared(branch.run, frame), ...(what === "link" && this.#stage()) };
+    if (notebook?.editor.saveDraft() === false) return;
+    const isOffScript = notebook?.editor.isOffScript === true;
+    const isOnScreen = !isOffScript || !OF_SCRIPT.has(what);
+    const chosen =
+      isOffScript && isOnScreen
+        ? this.#onScreen(branch.run, frame)
+        : this.#shared(branch.run, frame);
+    const shared = { ...chosen, ...((what === "link" || what === "branch") && this.#stage()) };
     const { skipped } = branch;
-    showToast(await share(what, { shared, world, title: scenario.title, skipped }));
+    showToast(await share(what, { shared, world, title: scenario.title, skipped, isOnScreen }));
   }
 
   /** Building a link is asynchronous, so the result may be stale when it arrives. */
@@ -168,9 +170,8 @@ export class Links {
     const { selection } = store.pending();
     const shared = this.#shared(still.run, still.frame);
     const link = (await linkTo({ ...shared, ...this.#stage() })) ?? "";
-    const hasSameNotes = isEqual(shared.notes, this.#open()?.notebook?.stored.notes);
     const now = store.pending();
-    if (this.#still === still && hasSameNotes && now.selection === selection)
+    if (this.#still === still && isCurrent(shared, this.#open()!) && now.selection === selection)
       store.change({ scenario: { ...now.scenario, link } });
   }
 
@@ -178,15 +179,28 @@ export class Links {
     return isOnStage(this.#host.store.pending()) ? { stage: "?projector=1" } : {};
   }
 
-  #shared(run: Run, { nowUs: viewAtUs, traceHash, setupCount = 0 }: Frame): SharedRun {
+  /** A link holds one branch. That is the script, so that neither a reload nor a copy loses a note. */
+  #shared(run: Run, frame: Frame): SharedRun {
+    const { notebook } = this.#open() ?? {};
+    const shown = { ...this.#onScreen(run, frame), ...notebook?.stored };
+    const { actions = run.actions } = notebook?.editor.script ?? {};
+    if (isEqual(actions, run.actions)) return shown;
+    return { ...shown, run: { ...run, actions }, origin: HERE, selection: null };
+  }
+
+  #onScreen(run: Run, { nowUs: viewAtUs, traceHash, setupCount = 0 }: Frame): SharedRun {
     const { followed, selection: shown, scenario } = this.#host.store.pending();
     // A link holds one branch, so it has nothing to compare.
     const selection = shown?.kind === "compare" ? null : shown;
     const origin = { release: RELEASE, traceHash };
     const source = { scenario: scenario.name, ...(scenario.name === "" && { setupCount }) };
-    const notes = this.#open()?.notebook?.stored ?? { caption: "" };
-    return { run, viewAtUs, origin, ...source, ...notes, selection, followed };
+    return { run, viewAtUs, origin, ...source, caption: "", selection, followed };
   }
+}
+
+function isCurrent({ run, notes }: SharedRun, { notebook, branch }: OpenRun): boolean {
+  const { actions } = notebook?.editor.script ?? branch?.run ?? {};
+  return isEqual(run.actions, actions) && isEqual(notes, notebook?.stored.notes);
 }
 
 const EDITED_TOAST = toast(

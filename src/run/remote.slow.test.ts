@@ -201,7 +201,7 @@ test("withdraws its texts off the script, and Back leads to them again after a r
   await open("?chapter=election&step=2");
   const [asked, address] = [shown(), tab.url];
   await act({ kind: "timeOut", node: 1 });
-  expect(state().lesson).toMatchObject({ phase: "astray", question: null });
+  expect(state().lesson).toMatchObject({ phase: "offScript", question: null });
   expect(state().stage?.forwardLabel).toBe("Deliver this round");
   await press("forward", 2);
   expect(state().world?.summary.leader).toBe("n1");
@@ -223,7 +223,7 @@ test("returns to the script in one press, also after a reload or from another ti
   await addressCatchesUp();
   await reload();
   await settle();
-  expect(state().lesson?.phase).toBe("astray");
+  expect(state().lesson?.phase).toBe("offScript");
   await press("script");
   expect([shown(), tab.url]).toEqual([result, address]);
   app.dispatch({ kind: "seek", atUs: 0 });
@@ -298,7 +298,7 @@ test("takes the first action of a step's script as a what-if", async () => {
   await open("?lesson=save-first-then-answer&step=3&projector=1");
   await act({ kind: "kill", node: 2 });
   frames(100);
-  expect(state().lesson?.phase).toBe("astray");
+  expect(state().lesson?.phase).toBe("offScript");
   expect(state().world?.nodes["n2"]?.process).toBe("crashed");
 });
 
@@ -356,7 +356,7 @@ test("stays on the last ending, until the teacher changes the run", async () => 
   await press("forward", 2);
   expect([state().lesson?.isEnd, state().stage?.forwardLabel]).toEqual([true, null]);
   await act({ kind: "powerCut" });
-  expect(state().lesson).toMatchObject({ isEnd: false, phase: "astray" });
+  expect(state().lesson).toMatchObject({ isEnd: false, phase: "offScript" });
 });
 
 test("passes an unsolved exercise", async () => {

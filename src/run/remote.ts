@@ -62,7 +62,7 @@ export class Remote {
         actionCount: Math.min(taken, detour.actionCount ?? taken),
         forwardsUs: timesBefore(staged, nowUs),
       });
-    else if (phase === "astray" || phase === "exercise")
+    else if (phase === "offScript" || phase === "exercise")
       this.#detours.change(slide, { forwardsUs: timesBefore(staged, nowUs) });
     else {
       const isInOutcome = phase === "watch";

@@ -94,7 +94,7 @@ export class Runner {
     const isIdle = (): boolean => port().idle();
     const beforeAction = (): void => {
       this.remote.beforeAction();
-      this.#run?.notebook?.beforeAction();
+      this.#run?.notebook?.editor.beforeAction();
     };
     const player = new Player({ port, store, frames, playback, beforeAction });
     this.player = player;
@@ -184,7 +184,7 @@ export class Runner {
     live?.start();
     if (lesson !== undefined) this.#startLesson(run, lesson, by);
     if (run.earlier !== undefined) this.#restore(run.earlier);
-    if (readNote("notebook", id)?.draft) void this.editNotes(null);
+    if (readNote("notebook", id)?.draft ?? readNote("versions", id)) void this.editNotes(null);
     if (edited === undefined && store.pending().report === null)
       void openReport(
         opening,

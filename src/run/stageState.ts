@@ -53,14 +53,14 @@ export function deriveStageState(staged: Staged): StageState {
 
 /** Whether Forward leads through the run instead of a script. */
 export const isFree = ({ lesson, notes }: Staged): boolean =>
-  ((lesson ?? notes)?.phase ?? "astray") === "astray";
+  ((lesson ?? notes)?.phase ?? "offScript") === "offScript";
 
 function forward({ run, world, lesson, notes }: Staged): Forward {
-  if (notes !== null && notes.phase !== "astray") {
+  if (notes !== null && notes.phase !== "offScript") {
     const label = notes.forwardLabel;
     return { label, target: label === null ? null : toLesson("continue") };
   }
-  if (lesson !== null && lesson.phase !== "astray") return forwardInLesson(lesson);
+  if (lesson !== null && lesson.phase !== "offScript") return forwardInLesson(lesson);
   const { followed } = world.raft;
   if (!followed?.isManual) return { label: "Next event", target: eventStep(1) };
   if (run.frame?.inPast)
@@ -102,7 +102,7 @@ function back(staged: Staged): Target | null {
   const undo = undoInRun(staged);
   if (undo !== null) return undo;
   if (notes !== null) return notes.canGoBack ? toLesson("back") : null;
-  if (lesson?.phase === "astray") return toLesson(detour.isInOutcome ? "replay" : "retry");
+  if (lesson?.phase === "offScript") return toLesson(detour.isInOutcome ? "replay" : "retry");
   if (lesson !== null) return backInLesson(lesson, detour);
   const isManual = world.raft.followed?.isManual === true;
   return (!isManual || run.live) && world.nowUs > 0 ? eventStep(-1) : null;
@@ -112,7 +112,7 @@ function back(staged: Staged): Target | null {
 function undoInRun(staged: Staged): Target | null {
   const { run, world, lesson, notes, detour } = staged;
   const phase = (lesson ?? notes)?.phase;
-  const isScripted = lesson ? phase !== "astray" && phase !== "exercise" : phase === "shown";
+  const isScripted = lesson ? phase !== "offScript" && phase !== "exercise" : phase === "shown";
   if (isScripted || run.live) return null;
   const own = ownActions(staged);
   const toUs = detour.forwardsUs.findLast((fromUs) => fromUs <= world.nowUs);

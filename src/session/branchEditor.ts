@@ -1,8 +1,10 @@
+import { isEqual } from "@chronik/core/base";
 import type { Action } from "@chronik/core/sim";
 import { divergedActions } from "./branch.ts";
 import type { Branches } from "./branches.ts";
 import type { Playhead, Steps } from "./playhead.ts";
 import type { Replay } from "./replay.ts";
+import { divergedAtUs, withIdentities } from "./scriptedRun.ts";
 
 /** Adds actions to the branches and takes them back, and moves the playhead to the result. */
 export class BranchEditor {
@@ -24,6 +26,21 @@ export class BranchEditor {
     const replay = yield* this.#playhead.ensureReplay();
     if (this.#playhead.inPast) this.#forkFrom(replay, replay.pastActions.length);
     else this.#playhead.refuse("Cannot fork at the end of a branch. Go back in time first.");
+  }
+
+  /** Makes the branch with these actions the current one. A live cluster's branch is never replaced. */
+  rewrite(actions: readonly Action[], replaces: boolean): void {
+    const branches = this.#branches;
+    const from = branches.current;
+    const known = branches.all.find(({ run }) => isEqual(run.actions, actions));
+    if (known !== undefined) branches.switchTo(known);
+    else {
+      const atUs = Math.min(divergedAtUs(from.run.actions, actions), from.endUs);
+      branches.fork(withIdentities(actions, from.run.actions), atUs, null);
+    }
+    if (!replaces || known === from || from.isLive) return;
+    branches.drop(from);
+    if (known === undefined) branches.replace({ ...branches.current, name: from.name });
   }
 
   /** Deletes the last action, and its branch if that action created it. */

@@ -74,6 +74,16 @@ export type Command =
   | { readonly kind: "redo" }
   /** Deletes the branch's last action, even if the run was opened with it. */
   | { readonly kind: "retract" }
+  /** Shows the branch with these actions, and creates it if there is none. */
+  | {
+      readonly kind: "rewrite";
+      readonly actions: readonly Action[];
+      /** As for "open". */
+      readonly untilUs: number;
+      readonly toUs: number;
+      /** Whether that branch takes the place of the current one. */
+      readonly replaces: boolean;
+    }
   | { readonly kind: "switchBranch"; readonly name: string }
   /** Selects the object whose bytes subsequent frames include. */
   | { readonly kind: "inspect"; readonly what: Inspected | null }

@@ -28,6 +28,13 @@ export const withIdentities = (
 ): readonly Action[] =>
   actions.map((action, at) => (isEqual(action, known[at]) ? known[at]! : action));
 
+/** The time of the first action that only one of the lists has; infinite if they are equal. */
+export function divergedAtUs(some: readonly Action[], others: readonly Action[]): number {
+  const at = some.findIndex((action, index) => !isEqual(action, others[index]));
+  const first = at === -1 ? some.length : at;
+  return Math.min(some[first]?.atUs ?? Infinity, others[first]?.atUs ?? Infinity);
+}
+
 export function assignRoles(
   actions: readonly Action[],
   script: readonly ScriptedAction[],

@@ -36,7 +36,8 @@ export async function share(
   const { seed } = moment.shared.run;
   switch (what) {
     case "link":
-      return shareLink(moment.shared);
+    case "branch":
+      return shareLink(moment);
     case "run":
       return saveRun(moment.shared);
     case "embed": {
@@ -72,7 +73,7 @@ export async function share(
 export const shareAddress = (address: string): Promise<Toast> =>
   copyOrSave(`${location.origin}${location.pathname}${address}`, "Link", "chronik-lesson.txt");
 
-async function shareLink(shared: SharedRun): Promise<Toast> {
+async function shareLink({ shared, isOnScreen = true }: Moment): Promise<Toast> {
   const link = await formatLink(shared);
   if (!link.ok) {
     const saved = saveRun(shared, link.problem.detail);
@@ -81,7 +82,8 @@ async function shareLink(shared: SharedRun): Promise<Toast> {
   const whole = `${location.origin}${location.pathname}${link.value}`;
   const { notes, viewAtUs } = shared;
   const start = notes ? `note 1 of ${notes.length}` : formatSeconds(viewAtUs);
-  const detail = `It reproduces this run and opens at ${start}.`;
+  const run = isOnScreen ? "this run" : "the script without your change,";
+  const detail = `It reproduces ${run} and opens at ${start}.`;
   if (await copied(whole)) return toast("Link copied.", detail);
   // Fall back to the address bar if the clipboard is unavailable.
   if (writeEntry("replace", currentEntry(), whole))

@@ -34,6 +34,8 @@ export interface Moment {
   readonly world: WorldView;
   readonly title: string;
   readonly skipped: readonly SkippedAction[];
+  /** False if `shared` is a script that the user has left. */
+  readonly isOnScreen?: boolean;
 }
 
 /** Validating this many actions takes well under 50 ms, the browser's threshold for a long task. */

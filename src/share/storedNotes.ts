@@ -14,14 +14,18 @@ const NOTE_FIELDS: FieldTable = {
   text: TEXT,
   select: optional(TEXT),
   raft: optional(TEXT),
+  lost: optional(
+    customField((value) => value === "why" || value === "message", '"why" or "message"'),
+  ),
   answers: optional(
     customField((value) => Array.isArray(value) && value.every(isText), "a list of strings"),
   ),
   right: optional(customField(Number.isInteger, "the index of an answer")),
 };
 
-export const inTimeOrder = (notes: readonly Note[]): readonly Note[] =>
-  notes.toSorted((one, other) => one.atUs - other.atUs);
+export const inTimeOrder = <Item extends Pick<Note, "atUs">>(
+  items: readonly Item[],
+): readonly Item[] => items.toSorted((one, other) => one.atUs - other.atUs);
 
 export const countError = (count: number): string | null =>
   count > NOTES_MAX ? `The run has ${count} notes; the limit is ${NOTES_MAX}` : null;

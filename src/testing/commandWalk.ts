@@ -61,6 +61,7 @@ export class CommandWalk {
       navigate: ignore,
       lesson: ignore,
       stage: ignore,
+      travel: (_, __, inRun) => inRun(),
       openSeed: ignore,
       open: ignore,
       select: ignore,

@@ -54,8 +54,8 @@ class StageWalk {
   }
 
   async move(): Promise<void> {
-    const { phase = "astray" } = state().lesson ?? {};
-    const isOff = phase === "astray" || phase === "exercise";
+    const { phase = "offScript" } = state().lesson ?? {};
+    const isOff = phase === "offScript" || phase === "exercise";
     await this[weighted(this.#chance, isOff ? OFF_SCRIPT : ON_SCRIPT)]();
   }
 
@@ -65,7 +65,7 @@ class StageWalk {
 
   async forward(): Promise<void> {
     const [before, count] = [screen(), this.#before.length];
-    const isFree = (before["phase"] ?? "astray") === "astray";
+    const isFree = (before["phase"] ?? "offScript") === "offScript";
     await this.#press("Forward", [{ kind: "stage", move: "forward" }]);
     // The stage reports that nothing happens, and Back takes that report back.
     if (isFree && this.#before.length === count && this.#before.at(-1) !== this.#idle) {
@@ -103,7 +103,7 @@ class StageWalk {
     const own = screen();
     await this.#press(name, intents, before ?? own);
     if (state().lesson !== null && screen()["actions"] !== own["actions"])
-      expect(state().lesson?.phase, this.#log.join("\n")).toMatch(/astray|exercise/);
+      expect(state().lesson?.phase, this.#log.join("\n")).toMatch(/offScript|exercise/);
   }
 
   /** Acts while an outcome plays. Back then returns to that outcome. */

@@ -88,10 +88,10 @@ export class LessonPlayer {
 
   /** Whether the step alone does not reproduce the run. */
   get hasOwnActions(): boolean {
-    const { cue, isAstray } = this.#progress;
+    const { cue, isOffScript } = this.#progress;
     if (this.#awaited?.by === "url" || cue === null) return this.#awaited?.own != null;
     return (
-      isAstray ||
+      isOffScript ||
       (cue.kind === "exercise" && this.#run!.actions.length > cue.start.run.actions.length)
     );
   }
@@ -121,7 +121,7 @@ export class LessonPlayer {
         if (phase === "predict" && position.at === "question") this.#go({ at: "action", step });
         return;
       case "skip":
-        if (position.at === "action" && phase !== "astray") this.#go({ at: "result", step });
+        if (position.at === "action" && phase !== "offScript") this.#go({ at: "result", step });
         return;
       case "conclude":
         if (phase === "result") this.#go({ at: "result", step, isEnd: true });
@@ -144,7 +144,7 @@ export class LessonPlayer {
         return this.#go(isOutcome ? { at: "question", step } : { at: "result", step: step - 1 });
       }
       case "replay":
-        if (phase === "astray" && "step" in position) return this.#go({ at: "action", step });
+        if (phase === "offScript" && "step" in position) return this.#go({ at: "action", step });
         if (!shown.canReplay) return;
         return phase === "result" ? this.#go({ at: "action", step }) : this.#replayEarlier();
       case "retry":
@@ -164,7 +164,7 @@ export class LessonPlayer {
     const { cue } = this.#progress;
     if (cue === null) return;
     if (this.#run !== runBefore) this.#runChanged(cue, this.#run!, runBefore!);
-    if (this.#progress.isAstray || this.#awaited !== null) return;
+    if (this.#progress.isOffScript || this.#awaited !== null) return;
     if (why !== undefined) this.#change({ why });
     if (cue.kind === "exercise") this.#judge(attempt ?? UNTRIED);
     else if (this.#progress.position.at !== "action") this.#holdStill(cue, beforeUs);
@@ -220,7 +220,7 @@ export class LessonPlayer {
       position,
       // Otherwise every later change would compare the cue's views with their copies on screen.
       cue: reuse(this.#progress.cue, cue),
-      isAstray: own !== null && !isOnCourse(this.#run!, cue, position),
+      isOffScript: own !== null && !isOnCourse(this.#run!, cue, position),
       isAutomatic: this.#isAutomatic(position),
       told: -1,
       attempt: (own && attempt) ?? UNTRIED,
@@ -245,8 +245,8 @@ export class LessonPlayer {
 
   /** A step in Manual mode shows its result once its rounds have played. Returns whether they are still playing. */
   #awaitMotion(): boolean {
-    const { cue, position, isAstray } = this.#progress;
-    if (position.at !== "action" || cue?.isManual !== true || isAstray || this.#awaited !== null)
+    const { cue, position, isOffScript } = this.#progress;
+    if (position.at !== "action" || cue?.isManual !== true || isOffScript || this.#awaited !== null)
       return false;
     if (this.#parts.player.isInMotion) return true;
     this.#showResult(position.step, false);
@@ -285,10 +285,10 @@ export class LessonPlayer {
     if (position.at === "question" && !this.#isOnStage() && isButtonAction(run.actions, cue)) {
       return this.#go({ ...position, at: "action" });
     }
-    const isAstray = !isOnCourse(run, cue, position);
-    this.#change({ isAstray });
+    const isOffScript = !isOnCourse(run, cue, position);
+    this.#change({ isOffScript });
     const { store, player, playback } = this.#parts;
-    if (isAstray) player.stopAt(null);
+    if (isOffScript) player.stopAt(null);
     const isManual = store.pending().world?.raft.followed?.isManual === true;
     // The user may have paused while the worker was still taking the action.
     if (isAdded && !isManual && !player.isStoppedSinceAction) playback.send({ type: "play" });
@@ -310,8 +310,8 @@ export class LessonPlayer {
 
   /** Lets an outcome play up to its next narration, but only once the current one has had time to be read. */
   #pace(): void {
-    const { cue, position, told, isAstray } = this.#progress;
-    if (cue?.kind !== "step" || position.at !== "action" || isAstray || cue.isManual) return;
+    const { cue, position, told, isOffScript } = this.#progress;
+    if (cue?.kind !== "step" || position.at !== "action" || isOffScript || cue.isManual) return;
     const { atUs } = cue.narration[told + 1] ?? cue.end;
     const isRead = told === -1 || this.#wallMs >= this.#toldAtMs + READ_MS;
     this.#parts.player.stopAt(isRead ? atUs : atUs - 1);

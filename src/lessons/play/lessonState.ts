@@ -19,7 +19,7 @@ export interface Progress {
   readonly position: Position;
   /** Null until the first cue arrives, and during the experiment. */
   readonly cue: Cue | null;
-  readonly isAstray: boolean;
+  readonly isOffScript: boolean;
   /** Whether the step plays without a press, as one without a button does outside the stage. */
   readonly isAutomatic: boolean;
   readonly wait: LessonState["wait"];
@@ -39,7 +39,7 @@ export type Answers = Pick<Progress, "chosen" | "isHintShown">;
 /** The progress in a lesson that has just opened. */
 export const UNTOUCHED: Omit<Progress, "position"> = {
   cue: null,
-  isAstray: false,
+  isOffScript: false,
   isAutomatic: false,
   wait: null,
   why: null,
@@ -52,7 +52,7 @@ export const UNTOUCHED: Omit<Progress, "position"> = {
 
 const OPENING: Words = { sentence: "The cluster is starting…", reason: "" };
 
-const ASTRAY: Words = {
+const OFF_SCRIPT: Words = {
   sentence: "You have changed the run.",
   reason:
     "The lesson’s text no longer applies. Explore as long as you like, then return to the lesson.",
@@ -101,7 +101,7 @@ export function deriveLessonState(placed: PlacedLesson, progress: Progress): Les
     return { ...opening, phase: "experiment", sentence, reason, canGoBack: true };
   }
   if (cue === null) return opening;
-  if (progress.isAstray) return { ...opening, phase: "astray", isEnd: false, ...ASTRAY };
+  if (progress.isOffScript) return { ...opening, phase: "offScript", isEnd: false, ...OFF_SCRIPT };
   if (cue.kind === "exercise") return { ...opening, ...exerciseState(lesson, cue, progress) };
   const state = { ...opening, ...stepState(lesson, step, cue, progress) };
   // The rounds of a step in Manual mode play below its question.

@@ -56,7 +56,7 @@ function noteCommands(notes: NotesState): readonly Command[] {
     key,
     does: says({ kind }),
   });
-  const goesOn = notes.forwardLabel !== null && phase !== "astray" && !awaitsAnswer(notes);
+  const goesOn = notes.forwardLabel !== null && phase !== "offScript" && !awaitsAnswer(notes);
   return [
     ...(notes.canGoBack ? [move("back", "Previous note", "Backspace")] : []),
     ...(goesOn ? [move("continue", "Next note", "Enter")] : []),

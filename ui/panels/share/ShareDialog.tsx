@@ -35,6 +35,7 @@ export function ShareDialog({ onClose }: { onClose: () => void }) {
         replays identically everywhere. Nothing is uploaded.
       </p>
       <LinkLine />
+      <LinkContents />
       <div className="share-row">
         <Kind what="run" label="Save run file" />
         <OpenFile />
@@ -76,6 +77,33 @@ function LinkLine() {
         Copy link
       </button>
     </div>
+  );
+}
+
+/** A link holds one branch, which may not be the one on screen. */
+function LinkContents() {
+  const notes = useView((state) => state.notes);
+  const branch = useView((state) => state.branch.name);
+  if (notes == null || (notes.isCaption && notes.draft === null)) return null;
+  const count = notes.list.length;
+  const all = count === 1 ? "its note" : `all ${count} notes`;
+  if (notes.phase !== "offScript")
+    return (
+      <p className="small">
+        The link has the run on screen{count > 0 && ` and ${all}`}.
+        {notes.draft !== null && " Copy link saves the open note first."}
+      </p>
+    );
+  return (
+    <>
+      <p className="small">
+        The link, the run file and the embed code have the script and {all}, as the address bar
+        does. They lack your change on branch {branch}.
+      </p>
+      <div className="share-row">
+        <Kind what="branch" label={`Copy branch ${branch} without notes`} />
+      </div>
+    </>
   );
 }
 

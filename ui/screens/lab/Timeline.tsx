@@ -84,7 +84,11 @@ function ActionLine({ line }: { readonly line: TimelineLineView }): ReactNode {
       isFault={line.tone === "bad" || line.tone === "warn"}
     >
       {canUndo ? (
-        <button type="button" className="timeline-undo" onClick={() => dispatch({ kind: "undo" })}>
+        <button
+          type="button"
+          className="timeline-undo"
+          onClick={() => dispatch({ kind: "undo", skipsNotes: true })}
+        >
           Undo
         </button>
       ) : null}

@@ -58,7 +58,7 @@ export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScr
   const screen = useFit(priority, JSON.stringify([arrangement, isAlone, texts]));
   const endsFirstVisit = lesson.number === 0 && (exercise?.isDone ?? lesson.takeaway !== null);
   const offersLab = endsFirstVisit && !isEmbedded;
-  const isFree = phase === "astray" || (exercise?.isDone === false && exercise.failure === null);
+  const isFree = phase === "offScript" || (exercise?.isDone === false && exercise.failure === null);
   const hasRounds = lesson.isManual && isFree;
   const shortcut = primary?.isOptional === false ? "Enter" : null;
   return (

@@ -35,9 +35,16 @@ export interface LessonState {
    * - "result": the outcome has happened.
    * - "exercise": the user is in control.
    * - "experiment": sliders and a plot replace the run.
-   * - "astray": the user changed the run outside the exercise, so the lesson's text no longer applies.
+   * - "offScript": the user changed the run outside the exercise, so the lesson's text no longer applies.
    */
-  readonly phase: "opening" | "predict" | "watch" | "result" | "exercise" | "experiment" | "astray";
+  readonly phase:
+    | "opening"
+    | "predict"
+    | "watch"
+    | "result"
+    | "exercise"
+    | "experiment"
+    | "offScript";
   /** Whether the stage has gone on from the last result to the takeaway. */
   readonly isEnd: boolean;
   /** Whether the step or exercise opened in Manual mode, where messages move in rounds and time has no meaning. */
@@ -189,7 +196,7 @@ export type LessonIntent =
   | { readonly kind: "back" }
   /** Plays a finished or interrupted outcome again, or the earlier events that led to a question. */
   | { readonly kind: "replay" }
-  /** Restarts the exercise, or returns to the lesson after going astray. */
+  /** Restarts the exercise, or returns to the lesson after leaving its script. */
   | { readonly kind: "retry" }
   | { readonly kind: "hint" }
   | { readonly kind: "showCode"; readonly isShown: boolean };

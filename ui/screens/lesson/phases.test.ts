@@ -58,7 +58,7 @@ describe("the primary button", () => {
 
   test("offers a way back after a failed attempt or a deviation", () => {
     expect(labelOf(exercising({ failure: "It was synced." }))).toBe("Try again");
-    expect(labelOf({ ...PREDICTING, phase: "astray" })).toBe("Return to the lesson");
+    expect(labelOf({ ...PREDICTING, phase: "offScript" })).toBe("Return to the lesson");
   });
 
   test("does not skip an unsolved exercise", () => {

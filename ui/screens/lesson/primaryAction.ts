@@ -23,7 +23,7 @@ const optional = (action: PrimaryAction): PrimaryAction => ({ ...action, isOptio
 export function primaryAction(lesson: LessonState, isPaused: boolean): PrimaryAction | null {
   const { phase, question, exercise, continueLabel } = lesson;
   if (phase === "opening") return null;
-  if (phase === "astray") return toLesson("Return to the lesson", { kind: "retry" });
+  if (phase === "offScript") return toLesson("Return to the lesson", { kind: "retry" });
   if (phase === "predict" && question?.button != null) {
     return toLesson(question.button, { kind: "act" });
   }

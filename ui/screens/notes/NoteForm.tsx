@@ -1,4 +1,4 @@
-import { useEffect, useId } from "react";
+import { useEffect, useId, useState } from "react";
 import type { KeyboardEvent, ReactNode } from "react";
 import { Form } from "../../controls/form/Form.tsx";
 import { usePage } from "../../pageContext.ts";
@@ -6,15 +6,22 @@ import { keyOf, modifierOf } from "../../shared/keys.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
 import { letterOf } from "../lesson/answers.ts";
 import { Link } from "../lesson/Link.tsx";
+import { ActionList } from "./ActionList.tsx";
 import { ANSWERS_MAX, noteLengthError } from "./noteLimits.ts";
-import type { Note, NoteDraft, NoteIntent } from "./notes.ts";
+import type { ListedAction, Note, NoteDraft, NoteIntent } from "./notes.ts";
+
+interface NoteFormProps {
+  readonly draft: NoteDraft;
+  readonly actions: readonly ListedAction[];
+}
 
 /** Writes a note in the place where it will be read. */
-export function NoteForm({ draft }: { readonly draft: NoteDraft }): ReactNode {
+export function NoteForm({ draft, actions }: NoteFormProps): ReactNode {
   const { dispatch } = usePage();
   const { note, index } = draft;
   const send = (intent: NoteIntent): void => dispatch({ kind: "note", intent });
   const type = (part: Partial<Note>): void => send({ kind: "type", part });
+  const [showsActions, setShowsActions] = useState(false);
   const isEmpty = note.text === "";
   useEffect(() => {
     if (isEmpty) return;
@@ -71,6 +78,15 @@ export function NoteForm({ draft }: { readonly draft: NoteDraft }): ReactNode {
           Save
         </button>
       </div>
+      {index === null || actions.length === 0 ? null : (
+        <details
+          className="note-remark"
+          onToggle={({ currentTarget }) => setShowsActions(currentTarget.open)}
+        >
+          <summary>The script’s actions ({actions.length})</summary>
+          {showsActions ? <ActionList actions={actions} /> : null}
+        </details>
+      )}
     </Form>
   );
 }

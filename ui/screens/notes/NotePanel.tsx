@@ -6,11 +6,12 @@ import { Icon } from "../../shared/glyph/Icon.tsx";
 import { formatSeconds } from "../../shared/timeText.ts";
 import { Answers } from "../lesson/Answers.tsx";
 import { Link } from "../lesson/Link.tsx";
+import { ActionList } from "./ActionList.tsx";
 import { NoteForm } from "./NoteForm.tsx";
 import { awaitsAnswer } from "./notes.ts";
 import type { NotesState } from "./notes.ts";
 import { takesNotes } from "./takesNotes.ts";
-import { noteAnnouncement, NoteRecap, NoteText, questionOf } from "./NoteText.tsx";
+import { LostSelection, noteAnnouncement, NoteRecap, NoteText, questionOf } from "./NoteText.tsx";
 
 /** The current note, in the place of a lesson's task. */
 export function NotePanel(): ReactNode {
@@ -35,9 +36,13 @@ export function NotePanel(): ReactNode {
       onFocus={({ target }) => (focused.current = target)}
     >
       {draft !== null ? (
-        <NoteForm key={draft.index ?? `new ${notes.list.length}`} draft={draft} />
-      ) : phase === "astray" ? (
-        <Astray notes={notes} />
+        <NoteForm
+          key={draft.index ?? `new ${notes.list.length}`}
+          draft={draft}
+          actions={notes.actions}
+        />
+      ) : phase === "offScript" ? (
+        <OffScript />
       ) : (
         <Shown notes={notes} />
       )}
@@ -56,7 +61,7 @@ function Shown({ notes }: NotesProps): ReactNode {
   const { dispatch } = usePage();
   const canEdit = useView(takesNotes);
   const isKept = useView((state) => state.isKept);
-  const { list, at, isCaption, otherBranches } = notes;
+  const { list, at, isCaption, unchecked } = notes;
   const { text, atUs } = list[at]!;
   const question = questionOf(notes);
   return (
@@ -87,11 +92,15 @@ function Shown({ notes }: NotesProps): ReactNode {
       </h2>
       {question === null || notes.phase === "playing" ? null : <Answers question={question} />}
       {notes.canGoBack || notes.forwardLabel !== null ? <Moves notes={notes} /> : null}
-      {otherBranches.length === 0 ? null : (
-        <p className="note-remark quiet">
-          Branch {otherBranches.join(", ")} keeps its own notes, which this link lacks.
+      <LostSelection notes={notes} />
+      {canEdit ? <ActionList actions={notes.actions} /> : null}
+      {canEdit && unchecked.length > 0 ? (
+        <p className="note-remark">
+          An earlier action has changed. Check {unchecked.length === 1 ? "note" : "notes"}{" "}
+          {unchecked.map((index) => index + 1).join(", ")}.{" "}
+          <Link onPress={() => dispatch({ kind: "note", intent: { kind: "confirm" } })}>Done</Link>
         </p>
-      )}
+      ) : null}
       {isKept || isCaption || !canEdit ? null : (
         <p className="note-remark quiet">
           The URL cannot hold this run.{" "}
@@ -130,24 +139,20 @@ function Moves({ notes }: NotesProps): ReactNode {
   );
 }
 
-function Astray({ notes: { list, validCount, otherBranches } }: NotesProps): ReactNode {
+function OffScript(): ReactNode {
   const { dispatch } = usePage();
   const canEdit = useView(takesNotes);
-  const later = list.length - validCount;
-  const place = otherBranches.length === 0 ? "the script" : `branch ${otherBranches[0]}`;
   return (
     <>
       <h2>You have left the script.</h2>
-      {later === 0 ? null : (
+      {canEdit ? (
         <p>
-          {later === 1 ? "The last note stays" : `The last ${later} notes stay`} with {place}.{" "}
-          {canEdit ? (
-            <Link onPress={() => dispatch({ kind: "note", intent: { kind: "adopt" } })}>
-              Move {later === 1 ? "it" : "them"} here
-            </Link>
-          ) : null}
+          Your change is only on this branch.{" "}
+          <Link onPress={() => dispatch({ kind: "note", intent: { kind: "adopt" } })}>
+            Keep it in the script
+          </Link>
         </p>
-      )}
+      ) : null}
       <div className="note-controls note-moves">
         <button
           type="button"

@@ -4,6 +4,7 @@ import { Rich } from "../../shared/glyph/Rich.tsx";
 import { letterOf } from "../lesson/answers.ts";
 import type { QuestionState } from "../lesson/lesson.ts";
 import { noteParts } from "./noteParts.ts";
+import { openUntilUs } from "./notes.ts";
 import type { NotesState } from "./notes.ts";
 import "./notes.css";
 
@@ -25,10 +26,13 @@ export function NoteText({ text }: { readonly text: string }): ReactNode {
   );
 }
 
-/** A time that becomes a button once the run has reached it. */
+/** A time that becomes a button once the run has reached it, and no open question comes before it. */
 function Time({ text, atUs }: { readonly text: string; readonly atUs: number }): ReactNode {
   const { dispatch } = usePage();
-  const isReached = useView(({ playback }) => atUs <= playback.endUs);
+  const isReached = useView(
+    ({ playback, notes }) =>
+      atUs <= Math.min(playback.endUs, notes ? openUntilUs(notes) : Infinity),
+  );
   if (!isReached) return text;
   return (
     <button type="button" className="noun" onClick={() => dispatch({ kind: "seek", atUs })}>
@@ -63,6 +67,18 @@ export function NoteRecap({ notes }: { readonly notes: NotesState }): ReactNode 
           You chose {chosen === right ? "it too" : letterOf(chosen)}.
         </span>
       )}
+    </p>
+  );
+}
+
+/** Tells the reader why the note's picture lacks the object that its text may be about. */
+export function LostSelection({ notes }: { readonly notes: NotesState }): ReactNode {
+  const { lost } = notes.list[notes.at] ?? {};
+  if (lost === undefined) return null;
+  return (
+    <p className="note-remark quiet">
+      An earlier action has changed, so this note’s {lost === "why" ? "“Why?”" : "message"} no
+      longer applies.
     </p>
   );
 }

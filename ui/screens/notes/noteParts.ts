@@ -5,8 +5,11 @@ export interface NotePart {
   readonly atUs: number | null;
 }
 
-/** Matches "n3" or "4.2 s", unless it is part of a longer word or number. */
-const NAMED = /(?<!\w)n\d(?!\w)|(?<![\w.,:+-])\d+(?:\.\d+)?\s?s(?!\w)/g;
+const NODE = /(?<!\w)n\d(?!\w)/;
+/** Only the word before a number tells a point in time, as in "at 4.2 s", from a duration. */
+const TIME =
+  /(?<=\b(?:[Aa]t|[Uu]ntil|[Ss]ince|[Bb]efore)\s(?:about\s|around\s)?)\d+(?:\.\d+)?\s?s(?!\w|\s(?:intervals?|each|per)\b)/;
+const NAMED = new RegExp(`${NODE.source}|${TIME.source}`, "g");
 
 export function noteParts(note: string, nodes: readonly string[]): readonly NotePart[] {
   const parts: NotePart[] = [];

@@ -5,6 +5,8 @@ export interface Note {
   /** The selection and the followed Raft group, in the form of the URL parameters with these names. */
   readonly select?: string;
   readonly raft?: string;
+  /** The kind of a selection that was dropped, because an earlier action changed what its number refers to. */
+  readonly lost?: "why" | "message";
   readonly answers?: readonly string[];
   /** The index of the answer that the author has marked as right. */
   readonly right?: number;
@@ -15,12 +17,12 @@ export interface NotesState {
   readonly list: readonly Note[];
   /** The index of the note that is shown, or that the playhead has left. */
   readonly at: number;
-  /** "playing" leads to the next note, and "astray" is a branch on which some notes do not hold. */
-  readonly phase: "shown" | "playing" | "away" | "astray";
-  /** The number of notes that hold on this branch. */
-  readonly validCount: number;
-  /** The branches that have notes which this one lacks. */
-  readonly otherBranches: readonly string[];
+  /** "playing" leads to the next note, and "offScript" is a branch on which some notes do not hold. */
+  readonly phase: "shown" | "playing" | "away" | "offScript";
+  /** The indexes of the notes that the author has not confirmed since an earlier action changed. */
+  readonly unchecked: readonly number[];
+  /** The author's actions while a note is being edited, and otherwise those that no longer apply. */
+  readonly actions: readonly ListedAction[];
   /** The user's answers, by note. */
   readonly chosen: Readonly<Record<number, number>>;
   /** Whether the last note's question shows its answer. Other questions show theirs with the next note. */
@@ -34,6 +36,15 @@ export interface NotesState {
   readonly draft: NoteDraft | null;
 }
 
+export interface ListedAction {
+  /** Its position in the run's actions. */
+  readonly index: number;
+  readonly atUs: number;
+  readonly text: string;
+  /** Why the run skips it; null if it applies. */
+  readonly skipReason: string | null;
+}
+
 export interface NoteDraft {
   /** The note that this one replaces; null for a new one. */
   readonly index: number | null;
@@ -45,16 +56,27 @@ export interface NoteDraft {
 /** Changes a run's notes. The intents of lessons move through them. */
 export type NoteIntent =
   | { readonly kind: "add" | "edit" | "save" | "cancel" | "delete" | "close" }
-  | { readonly kind: "open"; readonly index: number }
+  | { readonly kind: "open" | "deleteAction"; readonly index: number }
   | { readonly kind: "type"; readonly part: Partial<Note> }
   /** Gives the draft the time, selection and group that are on screen. */
   | { readonly kind: "move" }
-  /** Moves all notes to the branch on which the user has gone astray. */
+  /** Confirms the notes that follow a changed action. */
+  | { readonly kind: "confirm" }
+  /** Makes the changes of the branch on screen part of the script. */
   | { readonly kind: "adopt" };
 
 /** The notes, if Forward and Back lead through them. */
 export const scriptOf = ({ notes }: { readonly notes?: NotesState | null }): NotesState | null =>
   notes?.isCaption === false && notes.list.length > 0 ? notes : null;
+
+/** The time of the next open question. A jump beyond it would give the answer away. */
+export const openUntilUs = ({
+  list,
+  at,
+  isRevealed,
+}: Pick<NotesState, "list" | "at" | "isRevealed">): number =>
+  list.slice(isRevealed ? at + 1 : at).find(({ answers }) => answers !== undefined)?.atUs ??
+  Infinity;
 
 /** In self-study, Forward waits for an answer. */
 export const awaitsAnswer = ({ list, at, chosen, phase, isRevealed }: NotesState): boolean =>

@@ -101,6 +101,6 @@ function pictureOf({ selection, world, lesson, followed }: PageState): string {
   if (lesson.isEnd && phase === "result") return "none";
   if (phase === "experiment") return phase;
   // The ring has no logs, so a teacher's record needs the table.
-  const hasOwnRecord = phase === "astray" && world?.sent.length !== scene.before?.sent.length;
+  const hasOwnRecord = phase === "offScript" && world?.sent.length !== scene.before?.sent.length;
   return hasOwnRecord && followed !== null && scene.spec.kind === "cluster" ? "log" : "lesson";
 }

@@ -38,7 +38,7 @@ export function StageBar(): ReactNode {
       <button className="button bare stage-title" title="Lessons" {...opensMenu("lecture:lessons")}>
         <span>{lesson?.title === "" ? FIRST_VISIT.title : title}</span> <Icon name="down" />
       </button>
-      {(lesson ?? notes)?.phase === "astray" ? (
+      {(lesson ?? notes)?.phase === "offScript" ? (
         <button
           type="button"
           className="button"

@@ -10,7 +10,13 @@ import { Goals } from "../lesson/Goals.tsx";
 import type { LessonState } from "../lesson/lesson.ts";
 import { Markup } from "../lesson/Markup.tsx";
 import { scriptOf } from "../notes/notes.ts";
-import { noteAnnouncement, NoteRecap, NoteText, questionOf } from "../notes/NoteText.tsx";
+import {
+  LostSelection,
+  noteAnnouncement,
+  NoteRecap,
+  NoteText,
+  questionOf,
+} from "../notes/NoteText.tsx";
 import { announcementOf, slideOf } from "./slide.ts";
 import type { Slide } from "./slide.ts";
 import { Ballot, Recap } from "./StageAnswers.tsx";
@@ -48,6 +54,7 @@ export function StageWords(): ReactNode {
       <div className="stage-above">
         {lesson && <Above kind={kind} lesson={lesson} />}
         {notes && <NoteRecap notes={notes} />}
+        {notes && <LostSelection notes={notes} />}
         {caption && <NoteText text={caption} />}
       </div>
       <div className="stage-headline">

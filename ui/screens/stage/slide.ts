@@ -33,7 +33,7 @@ export function slideOf(state: PageState): Slide {
   // A message's own headline could give away the answer.
   if (message !== null && message !== "missing" && lesson?.phase !== "predict")
     return plain(plainText(message.headline));
-  if (lesson !== null && lesson.phase !== "astray") return lessonSlide(lesson);
+  if (lesson !== null && lesson.phase !== "offScript") return lessonSlide(lesson);
   if (sentence === null) return plain(openingText(scenario.title));
   const { what, why, subject } = sentence;
   const reason = stage?.suggestion ?? plainText(why);
