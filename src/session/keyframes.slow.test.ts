@@ -1,8 +1,10 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { threeBrokers } from "@chronik/core/sim";
 import type { WorldView } from "@chronik/core/view";
 import { Keyframes, KEYFRAMES_MAX } from "./keyframes.ts";
 import type { Picture } from "./keyframes.ts";
+import { openPage } from "./sessionPage.ts";
 
 const picture = (nowUs: number): Picture => ({
   view: { nowUs, ...NOTHING } as unknown as WorldView,
@@ -69,6 +71,22 @@ test("a fork inherits earlier keyframes, and truncating a branch removes later o
 });
 
 describe("a long run", () => {
+  test("opens with a keyframe for each hundredth, and gains more when it is replayed", () => {
+    const page = openPage(threeBrokers(7), 200_000_000);
+    const countKeyframes = (): number => {
+      const shown = new Set();
+      for (let toUs = 20_000_000; toUs < 60_000_000; toUs += 250_000) {
+        page.ask({ kind: "scrub", toUs });
+        expect(Math.abs(page.frame.nowUs - toUs)).toBeLessThan(1_200_000);
+        shown.add(page.frame.nowUs);
+      }
+      return shown.size;
+    };
+    expect(countKeyframes()).toBeLessThanOrEqual(22);
+    page.ask({ kind: "seek", toUs: 61_000_000 });
+    expect(countKeyframes()).toBeGreaterThan(50);
+  });
+
   test("keeps a bounded number of evenly spaced keyframes", () => {
     const keyframes = new Keyframes();
     const endUs = 1_800_000_000;

@@ -53,6 +53,10 @@ const UNDOS_KEPT = 12;
 const STEPS_KEPT_US = 15_000_000;
 /** A world that is this far past a question may have dropped history that a replay would still have. */
 const REPLAY_AFTER_US = 10_000_000;
+/** A keyframe costs about a tenth of this many events, so a jump takes one only after as many. */
+const EVENTS_PER_KEYFRAME = 1_500;
+/** A jump over few events still takes about this many keyframes. Later replays fill the gaps. */
+const JUMP_KEYFRAMES_MIN = 100;
 
 /** The displayed time, and the worlds that are simulated to show it. Without a world there, one is simulated when it is needed. */
 export class Playhead {
@@ -344,6 +348,8 @@ export class Playhead {
   *run(replay: Replay, toUs: number, along: Branch | null = null): Steps {
     const watch = along === null ? (): void => this.#watch(replay, toUs) : undefined;
     (along ?? this.#branches.current).keyframes.expect(toUs);
+    const gapUs = (toUs - replay.nowUs) / JUMP_KEYFRAMES_MIN;
+    let due = { atUs: 0, eventCount: 0 };
     for (;;) {
       const branch = along ?? this.#branches.current;
       const { actions } = branch.run;
@@ -351,8 +357,12 @@ export class Playhead {
       this.#progress = { atUs: replay.nowUs, toUs };
       // The world has grown, so the cache may need to evict other worlds.
       this.#use(replay);
-      const isWanted = replay.isSettled(actions) && branch.keyframes.wants(replay.nowUs);
-      if (isWanted) branch.keyframes.add(replay.picture());
+      const { nowUs, eventCount } = replay;
+      const isDue = nowUs >= Math.min(due.atUs, toUs) || eventCount >= due.eventCount;
+      if (isDue && replay.isSettled(actions) && branch.keyframes.wants(nowUs)) {
+        branch.keyframes.add(replay.picture());
+        due = { atUs: nowUs + gapUs, eventCount: eventCount + EVENTS_PER_KEYFRAME };
+      }
       if (result.kind === "reached" || result.kind === "halted") return;
       if (result.kind === "refused") branch.skipped.set(result.action, result.message);
       yield;
