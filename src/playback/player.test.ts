@@ -183,6 +183,15 @@ describe("playback in the past", () => {
     });
   });
 
+  test("the progress of a jump is drawn only when it has moved by a hundredth", () => {
+    const drawn = new Set();
+    for (let atUs = 0; atUs < 1_000_000; atUs += 1_000) {
+      page.player.progressed({ kind: "progress", commandId: 1, atUs, toUs: 1_000_000 });
+      drawn.add(page.store.pending().playback.seeking?.atUs);
+    }
+    expect(drawn.size).toBe(100);
+  });
+
   test("a replay becomes live at the end of the branch", () => {
     page.player.jump({ kind: "seek", toUs: 998_000 });
     page.answer({ nowUs: 998_000, endUs: 1_000_000, inPast: true });

@@ -12,6 +12,8 @@ import type { PageStore } from "../app/store.ts";
 import type { ComparisonState, PlaybackState, ProduceByKey } from "../../ui/page.ts";
 import { prefersReducedMotion } from "../../ui/shared/hooks/useMotion.ts";
 
+/** How often the bar of a long replay is drawn, at most. */
+const PROGRESS_STEPS = 100;
 /** The length of an ordinary frame, rounded up. */
 const FRAME_MS = 20;
 /** A longer frame means that the page was hidden or busy; simulated time does not catch up afterward. */
@@ -206,7 +208,10 @@ export class Player {
     if (frame.halted && this.#timeRuns()) this.#playback.send({ type: "halt" });
   }
 
+  /** Drawing every report would take a core from the replay. */
   progressed({ atUs, toUs }: Progress): void {
+    const shown = this.#store.pending().playback.seeking;
+    if (shown?.toUs === toUs && Math.abs(atUs - shown.atUs) < toUs / PROGRESS_STEPS) return;
     this.#store.changePlayback({ seeking: { atUs, toUs } });
   }
 
