@@ -43,6 +43,15 @@ export function decodeCommand(bytes: Uint8Array): CommandDecoded {
   return { ok: true, command };
 }
 
+const loggedCommands = new WeakMap<Uint8Array, CommandDecoded>();
+
+/** Like `decodeCommand`, for the data of a log entry, which never changes and is decoded once for all its readers. */
+export function decodeEntryData(data: Uint8Array): CommandDecoded {
+  let decoded = loggedCommands.get(data);
+  if (decoded === undefined) loggedCommands.set(data, (decoded = decodeCommand(data)));
+  return decoded;
+}
+
 /** The field is omitted when unset, so older topics keep their encoding. */
 export function readGroupHash(fields: Fields): { readonly groupHash?: GroupHash } {
   return fields.has("groupHash") ? { groupHash: fields.word("groupHash", ["absolute"]) } : {};

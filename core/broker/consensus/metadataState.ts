@@ -9,7 +9,8 @@ import type {
   PartitionMetadata,
 } from "../../metadata/clusterMetadata.ts";
 import type { AllocateProducerIds } from "../../metadata/command.ts";
-import { decodeCommand, decodeMetadata, encodeMetadata } from "../../metadata/index.ts";
+import { decodeEntryData } from "../../metadata/codec.ts";
+import { decodeMetadata, encodeMetadata } from "../../metadata/index.ts";
 import { withMetadataVersion } from "../../metadata/metadataVersion.ts";
 import type { Entry, Snapshot } from "../../raft/message.ts";
 import type { Outbox } from "../outbox.ts";
@@ -67,7 +68,7 @@ export class MetadataState {
     this.skip(entry);
     // A new leader appends an empty entry to commit the entries of earlier terms (Raft paper, section 8).
     if (entry.data.length === 0) return;
-    const decoded = decodeCommand(entry.data);
+    const decoded = decodeEntryData(entry.data);
     if (!decoded.ok) {
       assert(false, `committed entry ${entry.index}: ${decoded.path}: ${decoded.message}`);
     }

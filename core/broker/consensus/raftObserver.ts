@@ -1,7 +1,7 @@
 import { assert } from "../../base/assert.ts";
 import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
 import type { NodeId, Term } from "../../base/ids.ts";
-import { decodeCommand } from "../../metadata/codec.ts";
+import { decodeEntryData } from "../../metadata/codec.ts";
 import type { Message } from "../../raft/message.ts";
 import type { RawNode } from "../../raft/rawNode.ts";
 import type { Ready } from "../../raft/ready.ts";
@@ -166,7 +166,7 @@ export class RaftObserver implements RaftTrace {
       if (role !== "leader" || entry.term !== term) continue;
       const { index, type: entryType, data } = entry;
       const isCommand = this.#isMetadata && entryType === "EntryNormal" && data.length > 0;
-      const decoded = isCommand ? decodeCommand(data) : null;
+      const decoded = isCommand ? decodeEntryData(data) : null;
       const command = decoded?.ok === true ? decoded.command : null;
       out.event({
         kind: "entryProposed",

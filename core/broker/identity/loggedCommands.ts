@@ -1,4 +1,4 @@
-import { decodeCommand } from "../../metadata/index.ts";
+import { decodeEntryData } from "../../metadata/codec.ts";
 import type { MetadataCommand } from "../../metadata/index.ts";
 import type { Entry } from "../../raft/index.ts";
 
@@ -6,7 +6,7 @@ import type { Entry } from "../../raft/index.ts";
 export function commandsIn(entries: readonly Entry[] | string): MetadataCommand[] {
   if (typeof entries === "string") return [];
   return entries.flatMap(({ type, data }) => {
-    const result = type === "EntryNormal" ? decodeCommand(data) : null;
+    const result = type === "EntryNormal" ? decodeEntryData(data) : null;
     return result?.ok === true ? result.command : [];
   });
 }

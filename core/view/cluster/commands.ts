@@ -1,5 +1,5 @@
 import type { BrokerEvent } from "../../broker/event.ts";
-import { decodeCommand } from "../../metadata/index.ts";
+import { decodeEntryData } from "../../metadata/codec.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Entry } from "../../raft/message.ts";
 import { decodeCompressedBatch } from "../../wire/codecs.ts";
@@ -34,7 +34,7 @@ export const proposedCommand = ({
   data?.length ? recordsIn(data) : command;
 
 function commandIn(data: Uint8Array): MetadataCommand | null {
-  const decoded = decodeCommand(data);
+  const decoded = decodeEntryData(data);
   return decoded.ok ? decoded.command : null;
 }
 
