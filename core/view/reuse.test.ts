@@ -32,6 +32,19 @@ describe("reuse", () => {
     expect(next.map(({ id }) => id)).toEqual([2, 3, 4]);
   });
 
+  test("reads each id a bounded number of times if a window has moved past all its elements", () => {
+    let readCount = 0;
+    const window = (from: number) =>
+      Array.from({ length: 500 }, (_, at) => ({
+        get id() {
+          readCount++;
+          return from + at;
+        },
+      }));
+    reuse(window(0), window(500));
+    expect(readCount).toBeLessThan(5_000);
+  });
+
   test("reuses list elements after removals and insertions in the middle", () => {
     const previous = [1, 2, 3, 4].map((id) => ({ id, v: {} }));
     const next = reuse(

@@ -21,14 +21,16 @@ function shareList(previous: readonly unknown[], next: readonly unknown[]): read
   let same = previous.length === next.length;
   // Surviving elements keep their order, so each search resumes after the previous match.
   let from = 0;
+  // Collected after the first failed search, so that a window of new elements costs only linear time.
+  let ids: ReadonlySet<unknown> | null = null;
   for (let at = 0; at < next.length; at++) {
     const now = next[at];
-    const counterpart = counterpartOf(previous, now, from);
+    const counterpart = counterpartOf(previous, now, from, ids);
     let merged = now;
     if (counterpart !== null) {
       merged = share(previous[counterpart], now);
       from = counterpart + 1;
-    }
+    } else if (from < previous.length) ids ??= new Set(previous.map(idOf));
     if (merged !== now) {
       shared ??= next.slice();
       shared[at] = merged;
@@ -39,12 +41,18 @@ function shareList(previous: readonly unknown[], next: readonly unknown[]): read
 }
 
 /** Returns the index of an element's counterpart in `previous`, starting at `from`, or null if it is new. */
-function counterpartOf(previous: readonly unknown[], now: unknown, from: number): number | null {
+function counterpartOf(
+  previous: readonly unknown[],
+  now: unknown,
+  from: number,
+  ids: ReadonlySet<unknown> | null,
+): number | null {
   if (from >= previous.length) return null;
   if (!isRecord(now) || previous[from] === now) return from;
+  const id = now["id"];
+  if (id !== undefined && ids?.has(id) === false) return null;
   const itself = previous.indexOf(now, from);
   if (itself !== -1) return itself;
-  const id = now["id"];
   if (id === undefined) return from;
   for (let at = from; at < previous.length; at++) if (idOf(previous[at]) === id) return at;
   return null;

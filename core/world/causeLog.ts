@@ -104,7 +104,7 @@ export class CauseLog {
   /** `bytesMax` limits the estimated size of each kind of history, separately for events and for messages. */
   constructor(bytesMax: Readonly<Record<HistoryKind, number>> = BYTES_MAX) {
     this.#bytesMax = HISTORY_KINDS.map((kind) => bytesMax[kind]);
-    this.#trimAfterBytes = Math.min(...this.#bytesMax) / 2;
+    this.#trimAfterBytes = Math.max(...this.#bytesMax) / 2;
   }
 
   /** Oldest first. Omits the steps of the Ready loop and the disk, except for taking a Ready that needs an fsync. */

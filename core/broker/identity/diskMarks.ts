@@ -148,6 +148,7 @@ export class DiskMarks {
     const { node, generation } = mark;
     const known = this.#all.find((one) => one.node === node);
     const isOwn = node === this.#own.node;
+    if (mark === known && !isOwn) return;
     if (known === undefined || generation > known.generation) this.#set(mark);
     else if (diverge(mark, isOwn ? this.#own : known))
       this.#set({ node, generation, sequence: FORKED });

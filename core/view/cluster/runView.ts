@@ -14,6 +14,22 @@ const EMPTY_RUN: RunView = {
   marks: [],
 };
 
+/** The events that change a node's state, role, term, voters or links, and so may end a band. */
+const BAND_EVENTS: ReadonlySet<WorldEvent["event"]["kind"]> = new Set([
+  "actionTaken",
+  "processStarted",
+  "processKilled",
+  "powerLost",
+  "recovered",
+  "groupOpened",
+  "started",
+  "stopped",
+  "outOfService",
+  "termRaised",
+  "roleChanged",
+  "membershipChanged",
+]);
+
 /**
  * Builds a run's time bar. Each band is a period in which the same leader (or none) can commit entries. Marks
  * are actions and important events.
@@ -25,7 +41,7 @@ export class RunFold {
 
   /** `context` must already include `event`. `described` is the event's view, if it has one. */
   observe(event: WorldEvent, context: EventContext, described: EventView | null): void {
-    const bands = withBand(this.view.bands, event.atUs, context);
+    const bands = withBand(this.view.bands, event, context);
     const mark = eventMark(event, context, described);
     this.details = this.#details.with(this.details, event, context);
     if (bands === this.view.bands && mark === null) return;
@@ -36,11 +52,11 @@ export class RunFold {
 
 function withBand(
   bands: readonly TermBandView[],
-  atUs: number,
+  { atUs, event }: WorldEvent,
   context: EventContext,
 ): readonly TermBandView[] {
   const current = bands.at(-1);
-  if (current === undefined) return bands;
+  if (current === undefined || !BAND_EVENTS.has(event.kind)) return bands;
   const id = context.effectiveLeader();
   const leader = id === null ? null : nodeName(id);
   // Without a leader, use the highest term so far, even if the nodes in that term are down.

@@ -39,6 +39,7 @@ const HISTORY_MAX = 24;
 const LABELS_MAX = 2_048;
 /** Labels expire after this time. A write that takes longer already has its label cached in its view. */
 const LABEL_US = 30_000_000;
+const SWEEP_LABELS = 128;
 
 /**
  * Labels disk writes. A write is just bytes, so its contents are inferred from the events since the previous
@@ -50,6 +51,7 @@ export class WriteLabels {
   readonly #lastIndex = new Map<number, number>();
   /** Oldest first. */
   readonly #labels = new Map<string, { readonly label: WriteLabel; readonly atUs: number }>();
+  #labelCount = 0;
   /** The start time of each node's in-flight sync. */
   readonly #startedAtUs = new Map<number, number>();
   readonly #syncHistoryUs = new Map<number, readonly number[]>();
@@ -159,7 +161,7 @@ export class WriteLabels {
     if (sync) this.#startedAtUs.set(node, atUs);
     const pending = this.#pendingWriteOf(node);
     const { term } = context.node(node);
-    this.#written.set(node, { ...pending, term });
+    this.#written.set(node, { firstIndex: pending.firstIndex, lastIndex: pending.lastIndex, term });
     this.#keep(
       `${node}:${atUs}`,
       { ...appendLabel(pending, context.followed !== null && sync ? "log" : "commit index"), term },
@@ -174,6 +176,8 @@ export class WriteLabels {
 
   #keep(key: string, label: WriteLabel, atUs: number): void {
     this.#labels.set(key, { label, atUs });
+    // Finding a map's first entry means skipping all that were deleted before it.
+    if (++this.#labelCount % SWEEP_LABELS > 0) return;
     for (const [oldest, { atUs: startedAtUs }] of this.#labels) {
       if (this.#labels.size <= LABELS_MAX && startedAtUs >= atUs - LABEL_US) return;
       this.#labels.delete(oldest);

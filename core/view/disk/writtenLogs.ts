@@ -57,9 +57,10 @@ function withSize(before: WrittenSizesView, atUs: number, sizeBytes: number): Wr
     stepUs *= 2;
   }
   const step = Math.floor(atUs / stepUs);
-  const last = sizesBytes.at(-1) ?? 0;
-  const since = Array.from({ length: step - sizesBytes.length }, () => last);
-  return { sizesBytes: [...sizesBytes.slice(0, step), ...since, sizeBytes], stepUs };
+  const sizes = sizesBytes.slice(0, step);
+  while (sizes.length < step) sizes.push(sizes.at(-1) ?? 0);
+  sizes.push(sizeBytes);
+  return { sizesBytes: sizes, stepUs };
 }
 
 function lastSnapshot(broker: BrokerSource | null): SnapshotView | null {
