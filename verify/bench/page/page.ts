@@ -41,7 +41,7 @@ import type { PageServer } from "./pageServer.ts";
 import { measureStory } from "./pageStory.ts";
 import { tableOfFigures } from "./pageTable.ts";
 import type { Figure } from "./pageTable.ts";
-import { measureUndo } from "./pageUndo.ts";
+import { measureOpening, measureUndo } from "./pageUndo.ts";
 import { measureCounterexamples } from "./pageWorkshop.ts";
 import { watchStealTime } from "../stealTime.ts";
 import { existingFolder } from "../../../scripts/callerFolder.ts";
@@ -58,13 +58,13 @@ const EVENTS = 1_000_000;
 
 const USAGE = `Usage: npm run bench -- page [NAME...] [--quick] [--dist DIR] [--base DIR] [--json]
 Builds the page and measures it in a headless Chromium.
-  NAME        load, frames, story, scenes, lab, paper, lectures, experiments, workshop, calm, busy, heap, scrub or undo (default: all)
-  --quick     watch the heap for one minute instead of ten, and measure undo once instead of three times
+  NAME        load, frames, story, scenes, lab, paper, lectures, experiments, workshop, calm, busy, heap, scrub, open or undo (default: all)
+  --quick     watch the heap for one minute instead of ten, and measure open and undo only once
   --events N  number of events in the scrubbed run (default: 1000000)
   --only A,B  in lab, measure only the views whose names contain A or B, five times each
   --slow N    in lab, slow the CPU down N times (default: ${SLOWDOWN})
   --dist DIR  measure an existing build
-  --base DIR  compare frames, lab and undo with another build
+  --base DIR  compare frames, lab, open and undo with another build
   --json      print JSON instead of a table
 `;
 
@@ -93,6 +93,8 @@ const PARTS: Readonly<Record<string, Part>> = {
   busy: measureBusy,
   heap: measureHeap,
   scrub: measureScrub,
+  open: ({ browser, server, base, quick }) =>
+    measureOpening(browser, server.origin, base?.origin, quick ? 1 : 7),
   undo: ({ browser, server, base, quick }) =>
     measureUndo(browser, server.origin, base?.origin, quick ? 1 : 3),
 };

@@ -49,6 +49,19 @@ export function lostZone(): Run {
   return { ...run, actions: [...run.actions, failure] };
 }
 
+/** Six brokers in three racks, of which the three observers restart in turn, 100 times. */
+export function hundredFaults(): Run {
+  const faults = Array.from({ length: 100 }, (_, at): Action[] => {
+    const [atUs, node] = [(5 + 3 * at) * SECOND_US, 4 + (at % 3)];
+    return [
+      { atUs, kind: "kill", node },
+      { atUs: atUs + 2 * SECOND_US, kind: "restart", node },
+    ];
+  });
+  const options = { nodeCount: 6, rackCount: 3, controllerCount: 3 };
+  return runOf(options, [topic("orders", 12), ...faults.flat()]);
+}
+
 /** Nine brokers, 100 partitions and slow links, so that about 200 messages are in flight. */
 export function hundredPartitions(): Run {
   return runOf(

@@ -2,7 +2,7 @@
 import type { Browser, Page } from "@playwright/test";
 import { median } from "d3-array";
 import { heapBytes, openRun, openWindow } from "./pageBrowser.ts";
-import { labWithTraffic, linkTo } from "./pageRuns.ts";
+import { hundredFaults, labWithTraffic, linkTo } from "./pageRuns.ts";
 import type { Figure } from "./pageTable.ts";
 
 const MINUTE_US = 60_000_000;
@@ -60,12 +60,56 @@ export async function measureUndo(
   return figures;
 }
 
-async function sample(browser: Browser, origin: string, one: Case): Promise<Sample> {
+/** Measures the time until a large scenario and a link with many faults are shown. */
+export async function measureOpening(
+  browser: Browser,
+  origin: string,
+  baseline: string | undefined,
+  rounds: number,
+): Promise<readonly Figure[]> {
+  const faultsEndUs = 306_000_000;
+  const cases = [
+    ["Three zones", "?scenario=three-zones&paused=1", 5_000_000],
+    ["100 faults in five minutes", linkTo(hundredFaults(), faultsEndUs), faultsEndUs],
+  ] as const;
+  const figures: Figure[] = [];
+  for (const [name, path, atUs] of cases) {
+    const timeAt = async (site: string): Promise<number> => {
+      const { page, openMs } = await open(browser, `${site}/${path}`, atUs);
+      await page.context().close();
+      return openMs;
+    };
+    const timesMs: number[] = [];
+    const ratios: number[] = [];
+    while (timesMs.length < rounds) {
+      const timeMs = await timeAt(origin);
+      timesMs.push(timeMs);
+      if (baseline !== undefined) ratios.push(timeMs / (await timeAt(baseline)));
+    }
+    figures.push({ what: `${name}: time to open`, value: median(timesMs)!, unit: "ms" });
+    if (baseline === undefined) continue;
+    const what = `    of the baseline (${ratios.map((ratio) => ratio.toFixed(2)).join(", ")})`;
+    figures.push({ what, value: 100 * median(ratios)!, unit: "%" });
+  }
+  return figures;
+}
+
+async function open(
+  browser: Browser,
+  address: string,
+  atUs: number,
+): Promise<{ page: Page; openMs: number }> {
   const page = await openWindow(browser, { serviceWorkers: "block" });
-  const link = linkTo(labWithTraffic(one.recordsPerSecond), one.atUs);
-  await page.addInitScript(noteOpening, String(one.atUs / 1_000));
-  await openRun(page, `${origin}/?scenario=three-brokers&${link.slice(1)}`, one.atUs);
+  await page.addInitScript(noteOpening, String(atUs / 1_000));
+  await openRun(page, address, atUs);
   const openMs = await page.evaluate(() => performance.getEntriesByName("opened")[0]!.startTime);
+  return { page, openMs };
+}
+
+async function sample(browser: Browser, origin: string, one: Case): Promise<Sample> {
+  const link = linkTo(labWithTraffic(one.recordsPerSecond), one.atUs);
+  const address = `${origin}/?scenario=three-brokers&${link.slice(1)}`;
+  const { page, openMs } = await open(browser, address, one.atUs);
   await powerOffAndRun(page);
   const undoMs = await pressMs(page, "z");
   const continueMs = undoMs + (await pressMs(page, "."));
