@@ -85,10 +85,10 @@ function reassign(
   change: (voters: readonly number[]) => readonly number[],
   world: ActionWorld,
 ): void {
-  const partitionMetadata = raftPartitionOf(name, world);
-  if (partitionMetadata === undefined) return;
-  const { topic, partition } = partitionMetadata;
-  const replicas = change(targetOf(partitionMetadata)).map(nodeId);
+  const found = raftPartitionOf(name, world);
+  if (found === undefined) return;
+  const { topic, partition } = found;
+  const replicas = change(targetOf(found)).map(nodeId);
   world.clients.invoke({
     kind: "admin",
     command: { kind: "reassign", topic, partition, replicas },

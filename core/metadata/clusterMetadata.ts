@@ -155,8 +155,8 @@ export function partitionKeysOf(topic: TopicMetadata | undefined): PartitionKey[
 }
 
 /** The epochs that a command expects; it has no effect if they have changed (KIP-497). */
-export function seenEpochs(partitionMetadata: PartitionMetadata): PartitionTarget & SeenEpochs {
-  const { topic, partition, leaderEpoch, partitionEpoch } = partitionMetadata;
+export function seenEpochs(current: PartitionMetadata): PartitionTarget & SeenEpochs {
+  const { topic, partition, leaderEpoch, partitionEpoch } = current;
   return { topic, partition, leaderEpoch, partitionEpoch };
 }
 

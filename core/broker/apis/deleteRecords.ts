@@ -71,13 +71,11 @@ function startAt(before: ClusterMetadata, topic: string, partition: number, to: 
   const key = partitionKey(topic, partition);
   const first = before.partitions.get(key);
   return ({ partitions }) => {
-    const partitionMetadata = partitions.get(key);
-    if (first === undefined || partitionMetadata === undefined)
-      return noPartition(topic, partition);
-    if ((partitionMetadata.logStartOffset ?? 0) >= to)
-      return done([{ name: "log start", value: to }]);
+    const found = partitions.get(key);
+    if (first === undefined || found === undefined) return noPartition(topic, partition);
+    if ((found.logStartOffset ?? 0) >= to) return done([{ name: "log start", value: to }]);
     const { leaderEpoch } = first;
-    if (partitionMetadata.leaderEpoch !== leaderEpoch) {
+    if (found.leaderEpoch !== leaderEpoch) {
       return rejected(ErrorCode.NOT_LEADER_OR_FOLLOWER, `The leader epoch of ${key} has changed.`);
     }
     const shape = { topic, partition, leaderEpoch, logStartOffset: to };
@@ -86,7 +84,7 @@ function startAt(before: ClusterMetadata, topic: string, partition: number, to: 
       `The new log start offset of ${key} is not committed yet.`,
       `start ${key}`,
       command,
-      partitionMetadata,
+      found,
     );
   };
 }

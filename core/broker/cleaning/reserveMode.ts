@@ -93,12 +93,9 @@ export class ReserveMode {
     const { config, state, out } = this.#context;
     const { logStartOffset, logEndOffset: toOffset, firstOffset: fromOffset, flushed } = log;
     if (log.group > 0 || logStartOffset < toOffset || log.durableEndOffset < toOffset) return;
-    const partitionMetadata = state.metadata.partitions.get(log.key);
+    const found = state.metadata.partitions.get(log.key);
     // This replica no longer fetches, but deleted records that it shares with the leader are committed.
-    if (
-      partitionMetadata?.isr.includes(config.id) === true ||
-      partitionMetadata?.leaderEpoch === log.lastEpoch
-    ) {
+    if (found?.isr.includes(config.id) === true || found?.leaderEpoch === log.lastEpoch) {
       log.raiseHighWatermark(toOffset);
     }
     if (log.highWatermark < toOffset) {

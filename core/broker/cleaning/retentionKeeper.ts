@@ -29,13 +29,13 @@ export class RetentionKeeper {
 
   /** Enforces the partition's time and size limits. Returns true if the log still holds expired records. */
   check(
-    partitionMetadata: PartitionMetadata,
+    current: PartitionMetadata,
     log: ReplicaLog,
     cleaning: TopicCleaning,
     times: ArrivalTimes,
   ): boolean {
     const { clock, config, out, wal } = this.#context;
-    const isLeader = partitionMetadata.leader === config.id;
+    const isLeader = current.leader === config.id;
     const isDiskFull = wal.isFull || wal.isOnReserve;
     if (!isLeader && !isDiskFull) return false;
     const found = findExpired(log, cleaning, times, wallClockMs(clock));
@@ -43,20 +43,20 @@ export class RetentionKeeper {
     const start = isNew ? found.toOffset : log.logStartOffset;
     assert(!isNew || start <= log.highWatermark, "only committed records may expire");
     const isProposed =
-      isLeader && cleaning.isDeleted && !wal.isFull && this.#propose(partitionMetadata, start);
+      isLeader && cleaning.isDeleted && !wal.isFull && this.#propose(current, start);
     if (!isNew || !(isProposed || isDiskFull)) return isNew;
     if (isDiskFull) log.expireTo(start);
-    const { topic, partition } = partitionMetadata;
+    const { topic, partition } = current;
     if (out.wantsEvents) out.event({ kind: "recordsExpired", topic, partition, ...found });
     return !isDiskFull;
   }
 
-  #propose(partitionMetadata: PartitionMetadata, logStartOffset: Offset): boolean {
-    if (logStartOffset <= (partitionMetadata.logStartOffset ?? 0)) return false;
-    const { topic, partition, leaderEpoch } = partitionMetadata;
+  #propose(current: PartitionMetadata, logStartOffset: Offset): boolean {
+    if (logStartOffset <= (current.logStartOffset ?? 0)) return false;
+    const { topic, partition, leaderEpoch } = current;
     const place = { topic, partition, leaderEpoch, logStartOffset };
     const purpose = `start ${partitionKey(topic, partition)}`;
-    return this.#proposer.propose(purpose, { kind: "deleteRecords", ...place }, partitionMetadata);
+    return this.#proposer.propose(purpose, { kind: "deleteRecords", ...place }, current);
   }
 }
 

@@ -39,24 +39,19 @@ export function reassign(
   replicas: readonly NodeId[],
   mayChangeFactor = true,
 ): Change {
-  const partitionMetadata = partitionOf(before, topic, partition);
-  if (partitionMetadata === undefined) return () => noPartition(topic, partition);
+  const found = partitionOf(before, topic, partition);
+  if (found === undefined) return () => noPartition(topic, partition);
   const key = partitionKey(topic, partition);
   // This is how the console cancels a move, whose original replicas may be on removed nodes.
-  const isReturn =
-    isReassigning(partitionMetadata) && replicas.join() === originOf(partitionMetadata).join();
+  const isReturn = isReassigning(found) && replicas.join() === originOf(found).join();
   const problem = isReturn ? null : replicasProblem(before, key, replicas);
   if (problem !== null) return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem);
-  const factor = targetOf(partitionMetadata).length;
+  const factor = targetOf(found).length;
   if (!mayChangeFactor && replicas.length !== factor) {
     const message = `The request does not allow the replication factor of ${key} to change from ${factor} to ${replicas.length}.`;
     return () => rejected(ErrorCode.INVALID_REPLICATION_FACTOR, message);
   }
-  return whileTopicExists(
-    before,
-    topic,
-    moveAll(before, [{ partition: partitionMetadata, replicas }]),
-  );
+  return whileTopicExists(before, topic, moveAll(before, [{ partition: found, replicas }]));
 }
 
 /** Moves a partition back to the replicas it had before the current reassignment. */
@@ -65,20 +60,16 @@ export function cancelReassignment(
   topic: string,
   partition: number,
 ): Change {
-  const partitionMetadata = partitionOf(before, topic, partition);
-  if (partitionMetadata === undefined) return () => noPartition(topic, partition);
+  const found = partitionOf(before, topic, partition);
+  if (found === undefined) return () => noPartition(topic, partition);
   const key = partitionKey(topic, partition);
-  if (!isReassigning(partitionMetadata)) {
+  if (!isReassigning(found)) {
     return () => rejected(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, `${key} is not being reassigned.`);
   }
   return whileTopicExists(
     before,
     topic,
-    moveAll(
-      before,
-      [{ partition: partitionMetadata, replicas: originOf(partitionMetadata) }],
-      true,
-    ),
+    moveAll(before, [{ partition: found, replicas: originOf(found) }], true),
   );
 }
 
@@ -120,8 +111,8 @@ function moveAll(before: ClusterMetadata, moves: readonly Move[], isCancel = fal
       ];
     });
     const awaited = moves.flatMap(({ partition: { topic, partition } }) => {
-      const partitionMetadata = partitionOf(metadata, topic, partition);
-      return (partitionMetadata && awaitedByMove(metadata, partitionMetadata)) ?? [];
+      const found = partitionOf(metadata, topic, partition);
+      return (found && awaitedByMove(metadata, found)) ?? [];
     });
     const facts = [
       { name: "partitions that change", value: moves.length },

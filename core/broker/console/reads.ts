@@ -245,35 +245,34 @@ export function configFacts(config: Partial<TopicConfig>): AdminResult["facts"] 
 }
 
 function partitionInfo(metadata: ClusterMetadata, topic: string, partition: number): ChangeStep {
-  const partitionMetadata = metadata.partitions.get(partitionKey(topic, partition));
-  if (partitionMetadata === undefined) {
+  const current = metadata.partitions.get(partitionKey(topic, partition));
+  if (current === undefined) {
     const message = `Partition ${partition} of topic ${topic} does not exist.`;
     return rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
   }
-  const { leader, leaderEpoch, partitionEpoch, group, addingReplicas, removingReplicas } =
-    partitionMetadata;
+  const { leader, leaderEpoch, partitionEpoch, group, addingReplicas, removingReplicas } = current;
   const facts = [
     { name: "topic", value: topic },
     { name: "partition", value: partition },
     { name: "mode", value: group === 0 ? "isr" : `raft, group ${group}` },
-    { name: "state", value: conditionOf(metadata, partitionMetadata) },
+    { name: "state", value: conditionOf(metadata, current) },
     { name: "leader", value: nodeNameOrNone(leader) },
     { name: "leader epoch", value: leaderEpoch },
     { name: "partition epoch", value: partitionEpoch },
-    { name: "min ISR", value: neededInSync(metadata, partitionMetadata) },
+    { name: "min ISR", value: neededInSync(metadata, current) },
   ];
-  if (partitionMetadata.eligible !== undefined)
-    facts.push({ name: "eligible", value: nodeNames(partitionMetadata.eligible) });
-  const awaited = awaitedByMove(metadata, partitionMetadata);
+  if (current.eligible !== undefined)
+    facts.push({ name: "eligible", value: nodeNames(current.eligible) });
+  const awaited = awaitedByMove(metadata, current);
   if (awaited !== null) facts.push({ name: "waiting for", value: awaited });
-  const rows = partitionMetadata.replicas.map((node) => {
+  const rows = current.replicas.map((node) => {
     const role = node === leader ? "leader" : "follower";
     const isMoving = removingReplicas.includes(node)
       ? "going"
       : addingReplicas.includes(node)
         ? "coming"
         : "";
-    const isInSync = inSyncOf(metadata, partitionMetadata).includes(node) ? "yes" : "no";
+    const isInSync = inSyncOf(metadata, current).includes(node) ? "yes" : "no";
     return [nodeNameOrNone(node), role, isInSync, isAlive(metadata, node) ? "yes" : "no", isMoving];
   });
   return done(facts, ["replica", "role", "in sync", "alive", "moving"], rows);
@@ -304,18 +303,15 @@ function isrStatus(metadata: ClusterMetadata, topic: string | null): ChangeStep 
 
 const SUMMARY_COLUMNS = ["topic", "partition", "leader", "leader epoch", "replicas", "ISR"];
 
-function summary(
-  metadata: ClusterMetadata,
-  partitionMetadata: PartitionMetadata,
-): (string | number)[] {
-  const { topic, partition, leader, leaderEpoch, replicas } = partitionMetadata;
+function summary(metadata: ClusterMetadata, current: PartitionMetadata): (string | number)[] {
+  const { topic, partition, leader, leaderEpoch, replicas } = current;
   return [
     topic,
     partition,
     nodeNameOrNone(leader),
     leaderEpoch,
     nodeNames(replicas),
-    nodeNames(inSyncOf(metadata, partitionMetadata)),
+    nodeNames(inSyncOf(metadata, current)),
   ];
 }
 

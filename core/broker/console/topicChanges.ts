@@ -97,14 +97,14 @@ export function createPartitions(
     }
     const added: PartitionMetadata[] = [];
     for (let partition = first.partitionCount; partition < partitionCount; partition++) {
-      const partitionMetadata = metadata.partitions.get(partitionKey(topic, partition));
+      const found = metadata.partitions.get(partitionKey(topic, partition));
       if (
-        partitionMetadata === undefined ||
-        !isAlive(metadata, partitionMetadata.leader) ||
-        isElectingFirstLeader(metadata, partitionMetadata)
+        found === undefined ||
+        !isAlive(metadata, found.leader) ||
+        isElectingFirstLeader(metadata, found)
       )
         return waiting(`Partition ${partition} has no leader yet.`);
-      added.push(partitionMetadata);
+      added.push(found);
     }
     return done([
       { name: "topic", value: topic },

@@ -412,21 +412,19 @@ export class Controller {
     return members.every((node) => (nodes.get(node)?.brokerEpoch ?? 0) > 0 || !this.isAlive(node));
   }
 
-  #electLeader(partitionMetadata: PartitionMetadata): void {
-    const command = nextForPartition(this.#metadata, partitionMetadata);
+  #electLeader(current: PartitionMetadata): void {
+    const command = nextForPartition(this.#metadata, current);
     if (command === null) return;
     // The fenced followers may have the only remaining records, so they must stay electable.
-    if (command.kind === "updateIsr" && this.#lostDisks.has(partitionMetadata.leader)) return;
-    const { topic, partition } = partitionMetadata;
-    if (!this.#propose(partitionKey(topic, partition), command, partitionMetadata)) return;
+    if (command.kind === "updateIsr" && this.#lostDisks.has(current.leader)) return;
+    const { topic, partition } = current;
+    if (!this.#propose(partitionKey(topic, partition), command, current)) return;
     if (command.kind === "setPartitionLeader") {
-      const cause = partitionMetadata.eligible?.includes(command.leader)
-        ? "eligible"
-        : "leaderLost";
-      this.#context.out.event(leaderProposed(partitionMetadata.leader, command, cause));
+      const cause = current.eligible?.includes(command.leader) ? "eligible" : "leaderLost";
+      this.#context.out.event(leaderProposed(current.leader, command, cause));
     } else if (command.kind === "updateIsr") {
       const { isr } = command;
-      const ended = partitionMetadata.isr.filter((id) => !isr.includes(id)).map((id) => `n${id}`);
+      const ended = current.isr.filter((id) => !isr.includes(id)).map((id) => `n${id}`);
       const reason = `the broker session expired for ${ended.join(" and ")}`;
       this.#context.out.event({
         kind: "isrProposed",

@@ -105,10 +105,10 @@ export class TestControllers {
 
   /** Adds all replicas of a partition back to the ISR, as its leader would. */
   rejoin(topic: string, partition: number): void {
-    const partitionMetadata = this.metadata.partitions.get(partitionKey(topic, partition))!;
-    const isr = partitionMetadata.replicas;
+    const found = this.metadata.partitions.get(partitionKey(topic, partition))!;
+    const isr = found.replicas;
     const brokerEpochs = isr.map((node) => this.metadata.nodes.get(node)!.brokerEpoch);
-    this.propose({ kind: "updateIsr", ...seenEpochs(partitionMetadata), isr, brokerEpochs });
+    this.propose({ kind: "updateIsr", ...seenEpochs(found), isr, brokerEpochs });
     this.settle();
   }
 

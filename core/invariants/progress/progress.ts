@@ -311,8 +311,6 @@ function hasBacklog({ wal, config }: Broker): boolean {
 }
 
 function isLedByPreferred(controller: Broker | null, partition = ""): boolean {
-  const partitionMetadata = controller?.metadata.partitions.get(partition);
-  return (
-    partitionMetadata !== undefined && partitionMetadata.leader === partitionMetadata.replicas[0]
-  );
+  const found = controller?.metadata.partitions.get(partition);
+  return found !== undefined && found.leader === found.replicas[0];
 }

@@ -68,16 +68,16 @@ export function placedCluster(
   };
 }
 
-function placed(metadata: ClusterMetadata, partitionMetadata: PartitionMetadata): PlacedPartition {
-  const { topic, partition, leader, replicas, eligible = [], lagging = [] } = partitionMetadata;
-  if (partitionMetadata.group !== 0) {
-    const isr = knownVoters(partitionMetadata).filter((node) => !lagging.includes(node));
-    const rules = { mode: "raft", voters: votersOf(metadata, partitionMetadata), lagging } as const;
+function placed(metadata: ClusterMetadata, current: PartitionMetadata): PlacedPartition {
+  const { topic, partition, leader, replicas, eligible = [], lagging = [] } = current;
+  if (current.group !== 0) {
+    const isr = knownVoters(current).filter((node) => !lagging.includes(node));
+    const rules = { mode: "raft", voters: votersOf(metadata, current), lagging } as const;
     return { topic, partition, leader, replicas, isr, rules };
   }
   const known = required(metadata.topics.get(topic), "A partition must have a topic.");
   const allowsUncleanElection = known.config.uncleanLeaderElection;
-  const minIsr = minIsrOf(known, partitionMetadata);
+  const minIsr = minIsrOf(known, current);
   const rules = { mode: "isr", minIsr, eligible, allowsUncleanElection } as const;
-  return { topic, partition, leader, replicas, isr: partitionMetadata.isr, rules };
+  return { topic, partition, leader, replicas, isr: current.isr, rules };
 }

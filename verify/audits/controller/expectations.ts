@@ -240,11 +240,11 @@ function firstLeaderless(
   awaitsElection = true,
 ): number {
   for (let partition = from; ; partition++) {
-    const partitionMetadata = metadata.partitions.get(partitionKey(topic, partition));
+    const found = metadata.partitions.get(partitionKey(topic, partition));
     if (
-      !partitionMetadata ||
-      !isAlive(metadata, partitionMetadata.leader) ||
-      (awaitsElection && isElectingFirstLeader(metadata, partitionMetadata))
+      !found ||
+      !isAlive(metadata, found.leader) ||
+      (awaitsElection && isElectingFirstLeader(metadata, found))
     )
       return partition;
   }

@@ -18,18 +18,16 @@ export function listPartitionReassignmentsResponse(
     requested?.flatMap(({ topic, partition }) => {
       return partition < 0 ? [] : (partitions.get(partitionKey(topic, partition)) ?? []);
     }) ?? byTopic([...partitions.values()]);
-  const moving = wanted.filter(isReassigning).map((partitionMetadata) => {
-    const { topic, partition, replicas } = partitionMetadata;
+  const moving = wanted.filter(isReassigning).map((current) => {
+    const { topic, partition, replicas } = current;
     return {
       topic,
       partition,
       replicas,
       addingReplicas: ascending(
-        partitionMetadata.addingReplicas.filter((node) =>
-          targetOf(partitionMetadata).includes(node),
-        ),
+        current.addingReplicas.filter((node) => targetOf(current).includes(node)),
       ),
-      removingReplicas: ascending(partitionMetadata.removingReplicas),
+      removingReplicas: ascending(current.removingReplicas),
     };
   });
   return { api, errorCode: ErrorCode.NONE, errorMessage: null, partitions: moving };
