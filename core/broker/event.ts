@@ -1,5 +1,6 @@
 import type { Index, LeaderEpoch, NodeId, Offset, Term } from "../base/ids.ts";
 import type { MetadataCommand } from "../metadata/command.ts";
+import type { PartitionChange } from "../metadata/published.ts";
 import type { EntryType } from "../raft/message.ts";
 import type { Ready } from "../raft/ready.ts";
 import type { Role } from "../raft/role.ts";
@@ -70,6 +71,8 @@ export type BrokerEvent = RaftContext &
         readonly index: Index;
         readonly command: MetadataCommand;
         readonly noOpReason: string | null;
+        /** The partitions that the command created, changed or removed. */
+        readonly changes: readonly PartitionChange[];
       }
     | {
         readonly kind: "readyTaken";

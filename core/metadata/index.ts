@@ -72,6 +72,7 @@ export type {
   UpdateIsr,
 } from "./command.ts";
 export type { CommandApplied } from "./commandApplied.ts";
+export type { PartitionChange } from "./published.ts";
 export { metadataFingerprint, metadataHash } from "./metadataHash.ts";
 export { METADATA_VERSION, metadataVersionOf } from "./metadataVersion.ts";
 export { minIsrOf } from "./minIsr.ts";

@@ -44,3 +44,18 @@ export function diffPartitions(
 ])[] {
   return changedRows(unpublished(before).partitions, unpublished(after).partitions);
 }
+
+/** A partition's metadata before and after a command; null if the partition did not exist. */
+export type PartitionChange = { readonly topicId: string } & (
+  | { readonly before: PartitionMetadata | null; readonly after: PartitionMetadata }
+  | { readonly before: PartitionMetadata; readonly after: null }
+);
+
+/** `diffPartitions`, with the ID of each partition's topic. */
+export function partitionChanges(old: ClusterMetadata, now: ClusterMetadata): PartitionChange[] {
+  return diffPartitions(old, now).map(([, before = null, after]) =>
+    after === undefined
+      ? { topicId: old.topics.get(before!.topic)!.topicId, before: before!, after: null }
+      : { topicId: now.topics.get(after.topic)!.topicId, before, after },
+  );
+}

@@ -209,14 +209,7 @@ export class CauseLog {
     )
       return;
     const rank = rankOfEvent(event);
-    const bytes =
-      EVENT_BYTES +
-      (this.#events.at(-1)?.turn === turn ? 0 : causeBytes(turn)) +
-      ("frame" in event
-        ? (event.frame?.length ?? 0)
-        : "ready" in event
-          ? MESSAGE_BYTES + entryBytes(event.ready)
-          : 0);
+    const bytes = eventBytes(event) + (this.#events.at(-1)?.turn === turn ? 0 : causeBytes(turn));
     this.#events.push({ id, atUs, node, event, turn, rank, bytes });
     this.#addedBytes += bytes;
     keep(turn.message, Math.min(rank, CONTROL));
@@ -280,6 +273,12 @@ export class CauseLog {
     });
     return kept.toReversed();
   }
+}
+
+function eventBytes(event: WorldEvent["event"]): number {
+  if (event.kind === "commandApplied") return EVENT_BYTES * (1 + event.changes.length);
+  if ("frame" in event) return EVENT_BYTES + (event.frame?.length ?? 0);
+  return EVENT_BYTES + ("ready" in event ? MESSAGE_BYTES + entryBytes(event.ready) : 0);
 }
 
 /** An event or a message keeps the message of its turn in memory, even after the log has dropped that one. */

@@ -1,7 +1,15 @@
 import { decodeBase64, index, NO_NODE } from "@chronik/core/base";
 import type { ObservedBroker } from "@chronik/core/broker";
-import { decodeCommand, decodeMetadata, nodeId, partitionKey } from "@chronik/core/metadata";
-import type { ClusterMetadata, SetPartitionLeader } from "@chronik/core/metadata";
+import {
+  applyCommand,
+  decodeCommand,
+  decodeMetadata,
+  EMPTY_METADATA,
+  nodeId,
+  partitionKey,
+} from "@chronik/core/metadata";
+import type { ClusterMetadata, PartitionChange, SetPartitionLeader } from "@chronik/core/metadata";
+import { partitionChanges } from "@chronik/core/metadata/published";
 import type { Entry } from "@chronik/core/raft";
 import { DEFAULT_RUN_OPTIONS, NO_DISK_FAULTS } from "@chronik/core/sim";
 import type { ActionBody, RunOptions, WorldEvent } from "@chronik/core/sim";
@@ -42,7 +50,7 @@ export class ObservedWorld implements WorldSource {
   /** The last metadata log index for which events were emitted; null until a broker has responded. */
   #emittedIndex: number | null = null;
   /** The metadata at that index. */
-  #emittedMetadata: ClusterMetadata | null = null;
+  #emittedMetadata = EMPTY_METADATA;
   nowUs = 0;
   /** The offset from the browser's clock to the brokers' clocks. */
   #aheadUs = 0;
@@ -195,17 +203,22 @@ export class ObservedWorld implements WorldSource {
     this.#emittedIndex ??= this.#introducePartitions();
     if (this.#emittedIndex === null) return;
     for (const { node, broker } of this.processes) {
-      const { raft = null, appliedIndex = 0 } = broker ?? {};
-      if (raft === null || appliedIndex <= this.#emittedIndex) continue;
-      for (const { index, data } of readEntries(raft, this.#emittedIndex + 1, appliedIndex + 1)) {
+      if (broker?.raft == null || broker.appliedIndex <= this.#emittedIndex) continue;
+      const entries = readEntries(broker.raft, this.#emittedIndex + 1, broker.appliedIndex + 1);
+      const commands = entries.flatMap(({ index, data }) => {
         const decoded = data.length === 0 ? null : decodeCommand(data);
-        if (decoded?.ok !== true) continue;
-        const { command } = decoded;
+        return decoded?.ok === true ? { index, command: decoded.command } : [];
+      });
+      for (const [at, { index, command }] of commands.entries()) {
         if (command.kind === "setPartitionLeader") this.#emitProposed(node, command);
-        this.#emit(node, { kind: "commandApplied", index, command, noOpReason: null });
+        const before = this.#emittedMetadata;
+        // A broker reports only the tail of its log, so the last command makes up for any that were missed.
+        this.#emittedMetadata =
+          at === commands.length - 1 ? broker.metadata : applyCommand(before, command).state;
+        const changes = changesBetween(before, this.#emittedMetadata);
+        this.#emit(node, { kind: "commandApplied", index, command, noOpReason: null, changes });
       }
-      this.#emittedIndex = appliedIndex;
-      this.#emittedMetadata = broker?.metadata ?? null;
+      this.#emittedIndex = broker.appliedIndex;
     }
   }
 
@@ -213,7 +226,7 @@ export class ObservedWorld implements WorldSource {
    * Infers the cause of a leader change: a preferred leader election, unless the previous leader was fenced.
    */
   #emitProposed(node: number, { topic, partition, leader, unclean }: SetPartitionLeader): void {
-    const known = this.#emittedMetadata?.partitions.get(partitionKey(topic, partition));
+    const known = this.#emittedMetadata.partitions.get(partitionKey(topic, partition));
     if (known === undefined) return;
     const from = known.leader;
     const isLive = this.#newest?.metadata.nodes.get(from)?.isFenced === false;
@@ -229,15 +242,16 @@ export class ObservedWorld implements WorldSource {
   #introducePartitions(): number | null {
     const newest = this.#newest;
     if (newest === undefined) return null;
-    const partitions = [...newest.metadata.partitions.values()];
-    for (const [at, { topic, partition, leader, isr }] of partitions.entries()) {
-      const replicas = isr.toSorted((a, b) => Number(b === leader) - Number(a === leader));
+    const changes = changesBetween(EMPTY_METADATA, newest.metadata);
+    for (const [at, change] of changes.entries()) {
+      const { topic, partition, replicas } = change.after!;
       this.#emit(NO_NODE, {
         kind: "commandApplied",
         // Each partition was assigned by a separate log entry, so these indexes are positive.
-        index: index(newest.appliedIndex - partitions.length + at + 1),
+        index: index(newest.appliedIndex - changes.length + at + 1),
         command: { kind: "assignPartition", topic, partition, replicas },
         noOpReason: null,
+        changes: [change],
       });
     }
     this.#emittedMetadata = newest.metadata;
@@ -249,6 +263,14 @@ export class ObservedWorld implements WorldSource {
     this.#onEvent({ id: this.#eventCount, atUs: this.nowUs, node: nodeId(node), event });
   }
 }
+
+/** Compares epochs, because each poll decodes new objects. */
+const changesBetween = (old: ClusterMetadata, now: ClusterMetadata): readonly PartitionChange[] =>
+  partitionChanges(old, now).filter(
+    ({ before, after }) =>
+      before?.partitionEpoch !== after?.partitionEpoch ||
+      before?.leaderEpoch !== after?.leaderEpoch,
+  );
 
 /** Real brokers are slower: an admin command can take up to five seconds. */
 const CLIENT_OPTIONS: Partial<RunOptions> = {

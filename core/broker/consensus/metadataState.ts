@@ -12,6 +12,7 @@ import type { AllocateProducerIds } from "../../metadata/command.ts";
 import { decodeEntryData } from "../../metadata/codec.ts";
 import { decodeMetadata, encodeMetadata } from "../../metadata/index.ts";
 import { withMetadataVersion } from "../../metadata/metadataVersion.ts";
+import { partitionChanges } from "../../metadata/published.ts";
 import type { Entry, Snapshot } from "../../raft/message.ts";
 import type { Outbox } from "../outbox.ts";
 import type { Partitions } from "../replicas/partitions.ts";
@@ -75,11 +76,12 @@ export class MetadataState {
     const { command } = decoded;
     const applied = applyToTables(this.#metadata, command);
     const { noOpReason, changedPartitions, removedPartitions } = applied;
-    this.#metadata = applied.state;
     const { index } = entry;
     if (this.#out.wantsEvents) {
-      this.#out.event({ kind: "commandApplied", index, command, noOpReason });
+      const changes = partitionChanges(this.#metadata, applied.state);
+      this.#out.event({ kind: "commandApplied", index, command, noOpReason, changes });
     }
+    this.#metadata = applied.state;
     for (const removed of removedPartitions) this.#partitions.removed(removed);
     for (const key of changedPartitions) this.#partitionChanged(key, index);
     this.#partitions.applied(this.#metadata, index);

@@ -1,7 +1,7 @@
 import { isLinkCut } from "../../base/links.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { BrokerEvent, RoleCause } from "../../broker/event.ts";
-import type { MetadataCommand } from "../../metadata/command.ts";
+import type { PartitionChange, PartitionMetadata } from "../../metadata/index.ts";
 import { isObserver } from "../../metadata/majority.ts";
 import type { Role } from "../../raft/role.ts";
 import type { Action } from "../../actions/actions.ts";
@@ -50,13 +50,7 @@ export interface NodeContext {
 
 /** A partition's state, according to the latest command that any node has applied. */
 export interface PartitionContext extends TakenRecords {
-  /** 0 while the partition is offline. */
-  leader: number;
-  leaderEpoch: number;
-  isr: readonly number[];
-  /** The replicas before any move that is under way, and after it. */
-  origin: readonly number[];
-  target: readonly number[];
+  metadata: PartitionMetadata;
   /** The reason for each proposed ISR, keyed by its member list. */
   readonly isrReasons: Map<string, string>;
   /** The latest proposal of each replica as the leader. */
@@ -102,8 +96,6 @@ export class EventContext {
   committedIndex = 0;
   /** The highest index that any node has applied. A command is described only once. */
   appliedIndex = 0;
-  /** The node that applied that entry first. */
-  #firstApplied = { node: 0, atUs: 0 };
   /** The Raft group's members, according to the last change that a leader applied. */
   members: Configuration;
   /** The configuration that each member of a followed group has applied. */
@@ -187,12 +179,16 @@ export class EventContext {
     return this.partitions.get(partitionName(topic, partition));
   }
 
+  metadataOf(place: TopicPartition): PartitionMetadata | undefined {
+    return this.partitionOf(place)?.metadata;
+  }
+
   /** The nodes that leave or, if none does, join a partition's ISR when it becomes `isr`. */
   isrChange(change: TopicPartition & { readonly isr: readonly number[] }): {
     readonly verb: "left" | "joined";
     readonly nodes: readonly number[];
   } {
-    const before = this.partitionOf(change)?.isr ?? [];
+    const before: readonly number[] = this.metadataOf(change)?.isr ?? [];
     const left = before.filter((node) => !change.isr.includes(node));
     return left.length > 0
       ? { verb: "left", nodes: left }
@@ -401,7 +397,6 @@ export class EventContext {
 
   #observeBroker(id: NodeId, event: BrokerEvent, atUs: number): void {
     const node = this.node(id);
-    if (id === this.#firstApplied.node && atUs === this.#firstApplied.atUs) this.#adopt(event);
     switch (event.kind) {
       case "recovered":
         if (this.followed === null) node.term = event.term;
@@ -505,24 +500,11 @@ export class EventContext {
         break;
       }
       case "commandApplied":
-        if (event.index > this.appliedIndex) {
-          this.appliedIndex = event.index;
-          this.#firstApplied = { node: id, atUs };
-          if (event.noOpReason === null) this.#apply(event.command, atUs);
-        }
+        if (event.index > this.appliedIndex) this.#apply(event, atUs);
         break;
       default:
         break;
     }
-  }
-
-  /** Takes over what a command has changed besides its own fields, as a move or a removal does. */
-  #adopt(event: BrokerEvent): void {
-    if (event.kind !== "isrChanged" && event.kind !== "partitionLeaderChanged") return;
-    const partition = this.partitionOf(event);
-    if (partition === undefined) return;
-    if (event.kind === "isrChanged") partition.isr = event.to;
-    else [partition.leader, partition.leaderEpoch] = [event.to, event.leaderEpoch];
   }
 
   #changeRole(id: NodeId, event: Extract<BrokerEvent, { kind: "roleChanged" }>): void {
@@ -540,28 +522,31 @@ export class EventContext {
     this.leaders.set(event.term, id);
   }
 
-  #apply(command: MetadataCommand, atUs: number): void {
-    if (command.kind === "deleteTopic") {
-      // Topic names may contain dashes; the partition number follows the last one.
-      for (const key of this.partitions.keys()) {
-        if (key.slice(0, key.lastIndexOf("-")) === command.topic) this.partitions.delete(key);
-      }
-      return;
-    }
+  #apply(event: Extract<BrokerEvent, { kind: "commandApplied" }>, atUs: number): void {
+    const { index, command, noOpReason, changes } = event;
+    this.appliedIndex = index;
+    if (noOpReason !== null) return;
     if (command.kind === "fenceBroker" || command.kind === "unfenceBroker") {
       this.node(command.node).isFenced = command.kind === "fenceBroker";
     }
-    if (!("partition" in command)) return;
-    const key = partitionName(command.topic, command.partition);
-    if (command.kind === "assignPartition") {
-      this.partitions.set(key, {
-        leader: command.replicas[0] ?? 0,
-        leaderEpoch: 0,
-        isr: command.replicas,
-        origin: command.replicas,
-        target: command.replicas,
+    for (const change of changes) this.#changePartition(change, atUs);
+    const partition = "partition" in command ? this.partitionOf(command) : undefined;
+    if (command.kind === "updateIsr") partition?.isrReasons.clear();
+    if (command.kind === "setPartitionLeader" && command.unclean && partition !== undefined)
+      partition.highWatermark = 0;
+  }
+
+  #changePartition({ before, after }: PartitionChange, atUs: number): void {
+    if (after === null) {
+      this.partitions.delete(partitionName(before.topic, before.partition));
+      return;
+    }
+    const partition = this.partitionOf(after);
+    if (before === null || partition === undefined) {
+      this.partitions.set(partitionName(after.topic, after.partition), {
+        metadata: after,
         isrReasons: new Map(),
-        began: { to: command.replicas[0] ?? 0, leaderEpoch: 0, logEndOffset: 0 },
+        began: { to: after.leader, leaderEpoch: 0, logEndOffset: 0 },
         taken: [],
         lost: null,
         leaderProposals: new Map(),
@@ -571,13 +556,10 @@ export class EventContext {
       });
       return;
     }
-    const partition = this.partitions.get(key);
-    if (partition === undefined) return;
-    const { leader, isr } = partition;
-    changePartition(partition, command);
-    const moved = (node: number): boolean => isr.includes(node) !== partition.isr.includes(node);
-    const isElected = partition.leader !== leader && partition.leader !== 0;
-    const node = isElected ? partition.leader : [...isr, ...partition.isr].find(moved);
+    partition.metadata = after;
+    const moved = (node: NodeId): boolean => before.isr.includes(node) !== after.isr.includes(node);
+    const isElected = after.leader !== before.leader && after.leader !== 0;
+    const node = isElected ? after.leader : [...before.isr, ...after.isr].find(moved);
     if (node !== undefined) partition.lastChange = { node: nodeName(node), atUs };
   }
 }
@@ -599,33 +581,6 @@ function logHistoryChange({ event, atUs }: WorldEvent): LogHistoryView | null {
     }
     default:
       return null;
-  }
-}
-
-function changePartition(partition: PartitionContext, command: MetadataCommand): void {
-  switch (command.kind) {
-    case "setPartitionLeader":
-      partition.leader = command.leader;
-      partition.leaderEpoch++;
-      if (command.leader !== 0 && !partition.isr.includes(command.leader))
-        partition.isr = [command.leader];
-      if (command.unclean) partition.highWatermark = 0;
-      return;
-    case "reportPartitionLeader":
-      partition.leader = command.leader;
-      partition.leaderEpoch = command.leaderEpoch;
-      return;
-    case "updateIsr":
-      partition.isr = command.isr;
-      partition.isrReasons.clear();
-      return;
-    case "reassignPartition":
-      partition.target = command.replicas;
-      return;
-    case "completeReassignment":
-      partition.origin = partition.target;
-      return;
-    default:
   }
 }
 

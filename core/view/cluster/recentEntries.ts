@@ -1,7 +1,7 @@
 import { NO_NODE } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
-import { applyCommand, originOf } from "../../metadata/index.ts";
-import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
+import { originOf } from "../../metadata/index.ts";
+import type { PartitionChange, PartitionMetadata } from "../../metadata/index.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { WorldEvent } from "../../sim/index.ts";
@@ -23,7 +23,6 @@ import {
 import type { EntryCaption } from "../narration/entryCaption.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { Step } from "../narration/status/step.ts";
-import { NO_METADATA } from "./appliedMetadata.ts";
 import { CatchUps } from "./catchUps.ts";
 import type { Commands } from "./commands.ts";
 import { partitionName } from "./eventContext.ts";
@@ -40,8 +39,6 @@ type LabeledCaption = EntryCaption & { readonly label: EntryLabelView };
 export class RecentEntries {
   #afterIndex = 0;
   #isSetup = true;
-  /** An event has only the command, so the commands are applied again to find what each one changed. */
-  #metadata: ClusterMetadata = NO_METADATA.metadata;
   /** By index. These outlast the compaction of the log. */
   readonly #applied = new Map<number, LabeledCaption>();
   /** The first offset of each applied entry of a partition's group, by index. */
@@ -73,47 +70,35 @@ export class RecentEntries {
       this.#offsets.delete(event.entry.index - ENTRIES_MAX);
     } else if (event.kind === "commandApplied" && event.index > context.appliedIndex) {
       if (context.followed !== null) return;
-      const caption = commandCaption(event.command, this.#metadata);
+      const caption = captionIn(context, event.command);
       this.#applied.set(event.index, {
         ...(event.noOpReason === null ? caption : staleCaption(caption)),
         label: entryLabel({ type: "EntryNormal" }, event.command),
       });
       this.#applied.delete(event.index - ENTRIES_MAX);
-      if (event.noOpReason === null) this.#apply(event.command, event.index, atUs);
+      for (const change of event.changes) this.#change(change, event.index, atUs);
     } else return;
     this.#revision++;
   }
 
-  #apply(command: MetadataCommand, index: number, atUs: number): void {
-    const before = this.#metadata.partitions;
-    const { state, changedPartitions } = applyCommand(this.#metadata, command);
-    this.#metadata = state;
+  #change({ before, after }: PartitionChange, index: number, atUs: number): void {
     const isRecent = !this.#isSetup && index > this.#afterIndex;
-    if (command.kind === "deleteTopic") {
-      for (const [name, old] of before) {
-        if (state.partitions.has(name)) continue;
-        for (const part of PARTS) this.#effects.delete(`${part} ${name}`);
-        this.#catchUps.forgetPartition(name);
-        const [leader = null] = nodesOf(old, "leader");
-        const replicas = old.replicas.map(nodeName);
-        if (isRecent) this.#deleted.set(name, { index, name, leader, replicas });
-      }
-    }
-    if (!isRecent) return;
-    for (const partition of changedPartitions) {
-      const old = before.get(partition);
+    if (after === null) {
+      const name = partitionName(before.topic, before.partition);
+      for (const part of PARTS) this.#effects.delete(`${part} ${name}`);
+      this.#catchUps.forgetPartition(name);
+      const [leader = null] = nodesOf(before, "leader");
+      const replicas = before.replicas.map(nodeName);
+      if (isRecent) this.#deleted.set(name, { index, name, leader, replicas });
+    } else if (isRecent) {
+      const partition = partitionName(after.topic, after.partition);
       this.#deleted.delete(partition);
-      for (const part of changedParts(old, state.partitions.get(partition)!)) {
+      for (const part of changedParts(before, after)) {
         const key = `${part} ${partition}`;
-        const [known, previous] = [this.#effects.get(key)?.before, nodesOf(old, part)];
+        const [known, previous] = [this.#effects.get(key)?.before, nodesOf(before, part)];
         const isNewer = known === undefined || (part === "leader" && previous.length > 0);
-        this.#effects.set(key, {
-          index,
-          atUs,
-          partition,
-          part,
-          before: isNewer ? previous : known,
-        });
+        const first = isNewer ? previous : known;
+        this.#effects.set(key, { index, atUs, partition, part, before: first });
       }
     }
   }
@@ -123,8 +108,9 @@ export class RecentEntries {
     logs: readonly NodeLog[],
     leader: NodeLog | null,
     commands: Commands,
-    { committedIndex }: EventContext,
+    context: EventContext,
   ): RecentEntriesView {
+    const { committedIndex } = context;
     const log = leader ?? logs.toSorted(byRecency).at(-1);
     const raft = log?.broker?.raft ?? null;
     const last = Math.max(committedIndex, log?.lastIndex ?? 0);
@@ -136,7 +122,8 @@ export class RecentEntries {
         { caption: EntryCaption; indexes: number[]; labels: EntryLabelView[] }
       >();
       for (let index = Math.max(this.#afterIndex, last - ENTRIES_MAX) + 1; index <= last; index++) {
-        const caption = this.#applied.get(index) ?? this.#captionOf(entryAt(log, index), commands);
+        const caption =
+          this.#applied.get(index) ?? this.#captionOf(entryAt(log, index), commands, context);
         if (caption === null) continue;
         const key = `${index <= committedIndex} ${caption.word} ${caption.plural}`;
         const group = cached(groups, key, () => ({ caption, indexes: [], labels: [] }));
@@ -164,33 +151,40 @@ export class RecentEntries {
     });
   }
 
-  #captionOf(entry: Entry | undefined, commands: Commands): LabeledCaption | null {
+  #captionOf(
+    entry: Entry | undefined,
+    commands: Commands,
+    context: EventContext,
+  ): LabeledCaption | null {
     if (entry === undefined) return null;
     const command = entry.type === "EntryNormal" ? commands.of(entry) : null;
     const caption =
       command === null || command.kind === "records"
         ? raftCaption(entry, command, this.#offsets.get(entry.index))
-        : commandCaption(command, this.#metadata);
+        : captionIn(context, command);
     return { ...caption, label: entryLabel(entry, command) };
   }
 }
 
+const captionIn = (context: EventContext, command: MetadataCommand): EntryCaption =>
+  commandCaption(command, "partition" in command ? context.metadataOf(command) : undefined);
+
 /** The replicas exclude those that a move is still adding. */
 function nodesOf(
-  partition: PartitionMetadata | undefined,
+  partition: PartitionMetadata | null,
   part: EntryEffectView["part"],
 ): readonly string[] {
-  if (partition === undefined) return [];
+  if (partition === null) return [];
   const nodes = { leader: [partition.leader], isr: partition.isr, replicas: originOf(partition) };
   return nodes[part].filter((node) => node !== NO_NODE).map(nodeName);
 }
 
 /** A new partition's leader and ISR are part of its assignment. */
 function changedParts(
-  before: PartitionMetadata | undefined,
+  before: PartitionMetadata | null,
   after: PartitionMetadata,
 ): readonly EntryEffectView["part"][] {
-  if (before === undefined) return ["replicas"];
+  if (before === null) return ["replicas"];
   const members = (nodes: number | readonly number[]): string =>
     [nodes]
       .flat()

@@ -1,9 +1,10 @@
+import type { BrokerEvent } from "../../broker/event.ts";
 import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { RunDetailView } from "../model/run.ts";
 import type { Tone } from "../model/text.ts";
 import { nodeName } from "../narration/richText.ts";
-import type { EventContext, PartitionContext } from "./eventContext.ts";
-import { startsCampaign } from "./eventContext.ts";
+import type { EventContext } from "./eventContext.ts";
+import { partitionName, startsCampaign } from "./eventContext.ts";
 import { runMark } from "./runMark.ts";
 
 /** A run that goes beyond this is no lesson, and should not pay for details that nobody sees. */
@@ -21,8 +22,8 @@ const detail = (
 
 /** Collects the protocol steps that a lesson's timeline names. */
 export class RunDetails {
-  /** Every node applies each change, and again after a restart, so changes are found by comparison. */
-  readonly #partitions = new Map<string, Pick<PartitionContext, "leader" | "isr">>();
+  /** Every node applies each command, and again after a restart. */
+  #appliedIndex = 0;
 
   /** Returns `details` itself if the event adds none. `context` must already include the event. */
   with(
@@ -33,19 +34,23 @@ export class RunDetails {
     if (details.length >= DETAILS_MAX || context.partitions.size > PARTITIONS_MAX) return details;
     const found =
       event.event.kind === "commandApplied"
-        ? this.#partitionChange(context)
+        ? this.#partitionChange(event.event, context)
         : eventDetail(event, context);
     if (found === null) return details;
     const { subject, subjects, predicate, tone } = found;
     return [...details, { ...runMark(event.atUs, tone, subjects, predicate), subject }];
   }
 
-  #partitionChange({ partitions }: EventContext): Detail | null {
+  #partitionChange(
+    { index, changes }: Extract<BrokerEvent, { kind: "commandApplied" }>,
+    { partitions }: EventContext,
+  ): Detail | null {
+    if (index <= this.#appliedIndex) return null;
+    this.#appliedIndex = index;
     let change: Detail | null = null;
-    for (const [name, { leader, isr }] of partitions) {
-      const before = this.#partitions.get(name);
-      this.#partitions.set(name, { leader, isr });
-      if (before === undefined) continue;
+    for (const { before, after } of changes) {
+      if (before === null || after === null) continue;
+      const [name, { leader, isr }] = [partitionName(after.topic, after.partition), after];
       const left = before.isr.filter((node) => !isr.includes(node));
       const joined = isr.filter((node) => !before.isr.includes(node));
       const theIsr = partitions.size > 1 ? `the ISR of ${name}` : "the ISR";

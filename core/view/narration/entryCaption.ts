@@ -1,6 +1,5 @@
 import { NO_NODE } from "../../base/ids.ts";
-import { partitionKey } from "../../metadata/clusterMetadata.ts";
-import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
+import type { PartitionMetadata } from "../../metadata/clusterMetadata.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { EntryCommand } from "../cluster/commands.ts";
@@ -76,12 +75,15 @@ export function raftCaption(
   return caption("record", [RESULT, "batches of records", ...text]);
 }
 
-/** Describes a command by its difference from the metadata `before` it. */
-export function commandCaption(command: MetadataCommand, before: ClusterMetadata): EntryCaption {
+/** Describes a command by its difference from the metadata of its partition `before` it. */
+export function commandCaption(
+  command: MetadataCommand,
+  before: PartitionMetadata | undefined,
+): EntryCaption {
   const word = entryWord({ type: "EntryNormal" }, command);
   if (command.kind === "reportPartitionLeader") {
     const { topic, partition, leader } = command;
-    if (before.partitions.get(partitionKey(topic, partition))?.leader === leader)
+    if (before?.leader === leader)
       return caption("report", [MINOR, "leaders’ reports", "", topic, `-${partition}: report`]);
   }
   return caption(word, wordingOf(command, before));
@@ -104,7 +106,7 @@ const caption = (word: string, [weight, plural, ...text]: Wording): EntryCaption
   text,
 });
 
-function wordingOf(command: MetadataCommand, before: ClusterMetadata): Wording {
+function wordingOf(command: MetadataCommand, before: PartitionMetadata | undefined): Wording {
   const node = "node" in command ? nodeName(command.node) : "";
   const topic = "topic" in command ? command.topic : "";
   const number = "partition" in command ? `-${command.partition}` : "";
@@ -141,7 +143,7 @@ function wordingOf(command: MetadataCommand, before: ClusterMetadata): Wording {
     case "reportPartitionLeader":
       return ofPartition(RESULT, "election results", `elected ${nodeName(command.leader)}`);
     case "updateIsr": {
-      const old = before.partitions.get(partitionKey(topic, command.partition))?.isr ?? [];
+      const old = before?.isr ?? [];
       const added = command.isr.filter((one) => !old.includes(one));
       const removed = old.filter((one) => !command.isr.includes(one));
       const change = removed.length > 0 ? `without ${names(removed)}` : `with ${names(added)}`;

@@ -1,12 +1,28 @@
-import { index, nodeId, term } from "../../base/index.ts";
+import { index, leaderEpoch, nodeId, partitionEpoch, term } from "../../base/index.ts";
 import type { VoteRefusal } from "../../broker/event.ts";
 import type { BrokerEvent } from "../../broker/index.ts";
+import type { PartitionChange, PartitionMetadata } from "../../metadata/index.ts";
 import type { SimulationEvent, RequestRecord } from "../../sim/index.ts";
 import { brokerEventView } from "../narration/events/brokerEventView.ts";
 import { eventView } from "../narration/events/eventView.ts";
 import type { DescribeEvent } from "../narration/events/eventView.ts";
 import { plainText } from "../narration/richText.ts";
 import { EventContext } from "../cluster/eventContext.ts";
+
+export const ORDERS_ID = "00000000000000000000000000000001";
+
+export const ORDERS_0: PartitionMetadata = {
+  topic: "orders",
+  partition: 0,
+  replicas: [1, 2, 3].map(nodeId),
+  addingReplicas: [],
+  removingReplicas: [],
+  group: 0,
+  leader: nodeId(1),
+  leaderEpoch: leaderEpoch(0),
+  isr: [1, 2, 3].map(nodeId),
+  partitionEpoch: partitionEpoch(0),
+};
 
 /** Describes a sequence of events, each in the context of the earlier ones. */
 export class EventDescriber {
@@ -51,14 +67,11 @@ export class EventDescriber {
     describer.describe(2, role("preCandidate", "candidate", 3, "preVoteWon"));
     describer.describe(1, vote("voteGranted", 2, 3));
     describer.describe(2, role("candidate", "leader", 3, "electionWon"));
+    const { topic, partition, replicas } = ORDERS_0;
+    const created = { topicId: ORDERS_ID, before: null, after: ORDERS_0 };
     describer.describe(
       2,
-      applied(1, {
-        kind: "assignPartition",
-        topic: "orders",
-        partition: 0,
-        replicas: [nodeId(1), nodeId(2), nodeId(3)],
-      }),
+      applied(1, { kind: "assignPartition", topic, partition, replicas }, created),
     );
     return describer;
   }
@@ -80,11 +93,16 @@ export const vote = (kind: "voteGranted", candidate: number, inTerm: number): Br
   preVote: false,
 });
 
-export const applied = (at: number, command: Of<"commandApplied">["command"]): BrokerEvent => ({
+export const applied = (
+  at: number,
+  command: Of<"commandApplied">["command"],
+  ...changes: readonly PartitionChange[]
+): BrokerEvent => ({
   kind: "commandApplied",
   index: index(at),
   command,
   noOpReason: null,
+  changes,
 });
 
 /** A rejection by n1, which has voted for n2 in term 3. */

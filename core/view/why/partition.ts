@@ -1,3 +1,4 @@
+import { isReassigning } from "../../metadata/clusterMetadata.ts";
 import { majorityOf } from "../../metadata/majority.ts";
 import { minIsrOf, minIsrOriginOf } from "../../metadata/minIsr.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
@@ -84,75 +85,41 @@ export function findPartition(past: Past, name: string): Partition | null {
   const place = { topic: name.slice(0, cut), partition: Number(name.slice(cut + 1)) };
   if (partitionName(place.topic, place.partition) !== name) return null;
   const { metadata } = newestMetadata(past.world.processes, NO_METADATA);
-  // Commands that were dropped from the history are inferred from the current state.
-  const current = metadata.partitions.get(name);
-  let replicas = past.keeps("control") ? undefined : current?.replicas;
-  const known = metadata.topics.get(place.topic);
+  const [known, current] = [metadata.topics.get(place.topic), metadata.partitions.get(name)];
+  // The current state stands in for commands that were dropped from the history.
+  let state = past.keeps("control") ? undefined : current;
   let minIsr = known?.config.minInsyncReplicas ?? 1;
   let isrChanges: Change<"isrChanged">[] = [];
   let leaderChanges: Change<"partitionLeaderChanged">[] = [];
-  let eligible: readonly number[] = (replicas && current?.eligible) ?? [];
-  let target = replicas;
-  /** The replicas that stay if a move gets a new target. */
-  let kept = replicas;
-  let isMoving = false;
-  let isRaftMode = (current?.group ?? 0) > 0;
-  let applied: Applied | null = null;
   let appliedIndex = 0;
-  for (const one of past.events(
-    "commandApplied",
-    "isrChanged",
-    "eligibleChanged",
-    "partitionLeaderChanged",
-  )) {
-    if (isKind(one, "commandApplied")) {
-      const { index, command, noOpReason } = one.event;
-      applied = index > appliedIndex && noOpReason === null ? one : null;
-      appliedIndex = Math.max(appliedIndex, index);
-      if (applied === null || !("topic" in command) || command.topic !== place.topic) continue;
-      if (command.kind === "createTopic") {
-        minIsr = command.config.minInsyncReplicas;
-        isRaftMode = command.config.replicationMode === "raft";
-      }
+  for (const applied of past.all("commandApplied")) {
+    const { index, command, noOpReason, changes } = applied.event;
+    if (index <= appliedIndex) continue;
+    appliedIndex = index;
+    if (noOpReason === null && "topic" in command && command.topic === place.topic) {
+      if (command.kind === "createTopic") minIsr = command.config.minInsyncReplicas;
       if (command.kind === "alterTopic") minIsr = command.minInsyncReplicas ?? minIsr;
-      if (command.kind === "deleteTopic")
-        [replicas, eligible, isrChanges, leaderChanges] = [undefined, [], [], []];
-      if (!("partition" in command) || command.partition !== place.partition) continue;
-      if ("replicas" in command) {
-        target = command.replicas;
-        replicas = [
-          ...new Set([...(("keepsReplicas" in command ? replicas : kept) ?? []), ...target]),
-        ];
-        if (command.kind === "assignPartition") [replicas, kept] = [target, target];
-        isMoving = replicas.length > Math.min(kept?.length ?? 0, target.length);
-      }
-      if (command.kind === "prepareVoters") kept = replicas;
-      if (command.kind === "completeReassignment")
-        [replicas, kept, isMoving] = [target, target, false];
-    } else if (applied?.turn === one.turn && applied.node === one.node) {
-      // A broker that has just joined reports a partition's whole state as a change.
-      if (isKind(one, "isrChanged") && isAbout(one.event, place)) {
-        const from =
-          one.event.from.length > 0 ? one.event.from : (isrChanges.at(-1)?.change.to ?? []);
-        isrChanges.push({ applied, change: { ...one.event, from } });
-      }
-      if (isKind(one, "eligibleChanged") && isAbout(one.event, place)) eligible = one.event.to;
-      if (
-        isKind(one, "partitionLeaderChanged") &&
-        isAbout(one.event, place) &&
-        one.event.leaderEpoch !== leaderChanges.at(-1)?.change.leaderEpoch
-      )
-        leaderChanges.push({ applied, change: one.event });
     }
+    const { before, after } = changes.find((one) => isAbout(one.after ?? one.before, place)) ?? {};
+    if (after === null) [state, isrChanges, leaderChanges] = [undefined, [], []];
+    if (after == null) continue;
+    state = after;
+    const { isr, leader, leaderEpoch } = after;
+    if (before?.isr.join() !== isr.join())
+      isrChanges.push({ applied, change: { from: before?.isr ?? [], to: isr } });
+    if (before?.leaderEpoch !== leaderEpoch)
+      leaderChanges.push({
+        applied,
+        change: { from: before?.leader ?? 0, to: leader, leaderEpoch },
+      });
   }
-  if (replicas === undefined) return null;
-  // The group of a deleted partition is unknown, and -1 matches no message.
-  const group = isRaftMode ? current?.group || -1 : 0;
+  if (state === undefined) return null;
+  const { replicas, eligible = [], group } = state;
   return {
     ...place,
     name,
     replicas,
-    isMoving,
+    isMoving: isReassigning(state),
     minIsr:
       known && current && minIsrOriginOf(known) === "majority"
         ? minIsrOf(known, current)

@@ -52,8 +52,8 @@ export class DebugLog {
   }
 
   #event(event: BrokerEvent): void {
-    // The contents of records must stay out of the log.
-    const { kind, batches: _, ...fields } = { batches: null, ...event };
+    // The contents of records must stay out of the log, and a command implies its changes.
+    const { kind, batches: _, changes: __, ...fields } = { batches: null, changes: null, ...event };
     if (event.kind === "commandApplied") {
       const { kind: name, ...command } = event.command;
       const effect = event.noOpReason === null ? "" : ` without effect (${event.noOpReason})`;

@@ -1,11 +1,11 @@
-import type { MetadataCommand } from "../../../metadata/index.ts";
+import type { MetadataCommand, PartitionMetadata } from "../../../metadata/index.ts";
 import type { WorldEvent } from "../../../sim/index.ts";
 import type { PartitionView } from "../../model/partition.ts";
 import type { DecisionView, PartitionDetailView, WriterView } from "../../model/partitionDetail.ts";
 import { nodeName } from "../../narration/richText.ts";
 import type { ProcessSource, WorldSource } from "../../source.ts";
 import { clientName, partitionName } from "../eventContext.ts";
-import type { EventContext, PartitionContext } from "../eventContext.ts";
+import type { EventContext } from "../eventContext.ts";
 import { RECORDS_MAX } from "../partitionView.ts";
 import type { RecordReader } from "../recordReader.ts";
 import { Attempts } from "./attempts.ts";
@@ -37,9 +37,21 @@ export class PartitionDetails {
     if (event.kind === "replicaTruncated") {
       const past = this.#pasts.get(partitionName(event.topic, event.partition));
       past?.truncated.set(nodeName(node), event.batches ?? []);
-    } else if (event.kind === "commandApplied") {
-      const isNew = event.index > context.appliedIndex && event.noOpReason === null;
-      if (isNew) this.#apply(event.command, event.index, context);
+    } else if (event.kind === "commandApplied" && event.index > context.appliedIndex) {
+      for (const { before, after } of event.changes) {
+        if (after === null) continue;
+        const name = partitionName(after.topic, after.partition);
+        if (before === null) this.#pasts.set(name, newPast(after.leader));
+        const [past, known] = [this.#pasts.get(name), context.partitions.get(name)];
+        if (before === null || past === undefined || known === undefined) continue;
+        const { command, index } = event;
+        const decision = decisionOf(command, before, after, past);
+        if (decision !== null) [past.decision, past.decisionIndex] = [decision, index];
+        if (command.kind === "setPartitionLeader")
+          past.formerHighWatermark = command.unclean ? known.highWatermark : null;
+        if (after.leader !== 0 && after.leader !== past.leader)
+          [past.formerLeader, past.leader] = [past.leader, after.leader];
+      }
     }
   }
 
@@ -75,21 +87,6 @@ export class PartitionDetails {
       ]),
     );
   }
-
-  #apply(command: MetadataCommand, index: number, context: EventContext): void {
-    if (!("partition" in command)) return;
-    const name = partitionName(command.topic, command.partition);
-    if (command.kind === "assignPartition") {
-      this.#pasts.set(name, newPast(command.replicas[0] ?? 0));
-      return;
-    }
-    const past = this.#pasts.get(name);
-    const before = context.partitions.get(name);
-    if (past === undefined || before === undefined) return;
-    const { decision } = past;
-    change(past, command, before);
-    if (past.decision !== decision) past.decisionIndex = index;
-  }
 }
 
 function newPast(leader: number): Past {
@@ -97,38 +94,26 @@ function newPast(leader: number): Past {
   return { decision: null, leader, formerLeader: 0, formerHighWatermark: null, truncated };
 }
 
-function change(past: Past, command: MetadataCommand, before: PartitionContext): void {
-  switch (command.kind) {
-    case "setPartitionLeader": {
-      const { leader, unclean: isUnclean } = command;
-      const from = isUnclean ? "unclean" : before.isr.includes(leader) ? "isr" : "eligible";
-      past.decision =
-        leader === 0 ? { kind: "offline" } : { kind: "elected", leader: nodeName(leader), from };
-      past.formerHighWatermark = isUnclean ? before.highWatermark : null;
-      return changeLeader(past, leader);
-    }
-    case "reportPartitionLeader":
-      return changeLeader(past, command.leader);
-    case "updateIsr": {
-      const isr: readonly number[] = command.isr;
-      const added = isr.filter((node) => !before.isr.includes(node)).map(nodeName);
-      const removed = before.isr.filter((node) => !isr.includes(node)).map(nodeName);
-      // Dropping the failed leader from the ISR completes the election.
-      const isPartOfElection =
-        past.decision?.kind === "elected" &&
-        added.length === 0 &&
-        removed.join() === nodeName(past.formerLeader);
-      if (!isPartOfElection) past.decision = { kind: "isr", added, removed };
-      return;
-    }
-    default:
+/** Null unless the command elects a leader or changes the ISR. */
+function decisionOf(
+  command: MetadataCommand,
+  before: PartitionMetadata,
+  { leader, isr }: PartitionMetadata,
+  past: Past,
+): DecisionView | null {
+  if (command.kind === "setPartitionLeader") {
+    const from = command.unclean ? "unclean" : before.isr.includes(leader) ? "isr" : "eligible";
+    return leader === 0 ? { kind: "offline" } : { kind: "elected", leader: nodeName(leader), from };
   }
-}
-
-function changeLeader(past: Past, leader: number): void {
-  if (leader === 0 || leader === past.leader) return;
-  past.formerLeader = past.leader;
-  past.leader = leader;
+  if (command.kind !== "updateIsr") return null;
+  const added = isr.filter((node) => !before.isr.includes(node)).map(nodeName);
+  const removed = before.isr.filter((node) => !isr.includes(node)).map(nodeName);
+  // Dropping the failed leader from the ISR completes the election.
+  const isPartOfElection =
+    past.decision?.kind === "elected" &&
+    added.length === 0 &&
+    removed.join() === nodeName(past.formerLeader);
+  return isPartOfElection ? null : { kind: "isr", added, removed };
 }
 
 function writersOf(

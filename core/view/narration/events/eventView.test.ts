@@ -12,7 +12,15 @@ import { leaderProposed } from "../../../broker/event.ts";
 import type { BrokerEvent } from "../../../broker/index.ts";
 import type { SimulationEvent, RequestRecord } from "../../../sim/index.ts";
 import { DEFAULT_TOPIC_CONFIG } from "../../../metadata/index.ts";
-import { EventDescriber, applied, refuse, role, vote } from "../../testing/eventDescriber.ts";
+import {
+  EventDescriber,
+  ORDERS_0,
+  ORDERS_ID,
+  applied,
+  refuse,
+  role,
+  vote,
+} from "../../testing/eventDescriber.ts";
 import type { Of } from "../../testing/eventDescriber.ts";
 
 const ORDERS = { topic: "orders", partition: 0 };
@@ -530,13 +538,17 @@ describe("narration of topics and partitions", () => {
   test("describes ISR shrinks and expansions", () => {
     const describer = EventDescriber.running();
     const isr = (at: number, members: number[]): BrokerEvent =>
-      applied(at, {
-        kind: "updateIsr",
-        ...ORDERS,
-        isr: members.map(nodeId),
-        brokerEpochs: members,
-        ...EPOCHS,
-      });
+      applied(
+        at,
+        {
+          kind: "updateIsr",
+          ...ORDERS,
+          isr: members.map(nodeId),
+          brokerEpochs: members,
+          ...EPOCHS,
+        },
+        { topicId: ORDERS_ID, before: ORDERS_0, after: { ...ORDERS_0, isr: members.map(nodeId) } },
+      );
     const isrProposed: BrokerEvent = {
       kind: "isrProposed",
       ...ORDERS,
@@ -623,8 +635,9 @@ describe("narration of topics and partitions", () => {
     );
     const moved = applied(7, { kind: "completeReassignment", ...ORDERS, ...EPOCHS });
     expect(describer.describe(2, moved)).toContain("2 ok: orders-0 has moved.");
-    const topicId = "00000000000000000000000000000001";
-    const gone = applied(8, { kind: "deleteTopic", topic: "orders", topicId });
+    const topicId = ORDERS_ID;
+    const removed = { topicId, before: ORDERS_0, after: null };
+    const gone = applied(8, { kind: "deleteTopic", topic: "orders", topicId }, removed);
     expect(describer.describe(2, gone)).toContain("2 warn: Topic orders was deleted.");
     expect(describer.context.partitions.size).toBe(0);
   });

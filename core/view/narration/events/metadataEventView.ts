@@ -1,5 +1,6 @@
 import { NO_NODE } from "../../../base/index.ts";
 import type { BrokerEvent } from "../../../broker/event.ts";
+import { originOf } from "../../../metadata/clusterMetadata.ts";
 import type { MetadataCommand } from "../../../metadata/command.ts";
 import { otherEntries } from "../../../metadata/otherOptions.ts";
 import { leaderReason } from "../../decisions/leaderReason.ts";
@@ -57,7 +58,7 @@ export function commandAppliedView(
       return isrChanged(command, context);
     case "reportPartitionLeader":
       // A leader reports again in the same term when its voters change.
-      return context.partitionOf(command)?.leaderEpoch === command.leaderEpoch
+      return context.metadataOf(command)?.leaderEpoch === command.leaderEpoch
         ? null
         : partitionChanged(command, because);
     case "reassignPartition":
@@ -209,7 +210,8 @@ function reassigned(
   context: EventContext,
 ): EventDraft {
   const [partition, target] = [partitionNoun(command), nodeList(command.replicas)];
-  const origin = context.partitionOf(command)?.origin ?? [];
+  const before = context.metadataOf(command);
+  const origin = before === undefined ? [] : originOf(before);
   const stays =
     origin.length === command.replicas.length &&
     command.replicas.every((node) => origin.includes(node));
@@ -298,7 +300,7 @@ function leaderMoved(command: Of<"setPartitionLeader">, context: EventContext): 
 }
 
 const isrOf = (partition: PartitionContext | undefined): RichText =>
-  partition === undefined ? [] : say` ${nodeSet(partition.isr)}`;
+  partition === undefined ? [] : say` ${nodeSet(partition.metadata.isr)}`;
 
 function isrChanged(command: Of<"updateIsr">, context: EventContext): EventDraft {
   const { nodes, verb } = context.isrChange(command);

@@ -96,4 +96,4 @@ function acknowledgedBecause(
 }
 
 export const isrOf = (place: TopicPartition, context: EventContext): readonly number[] =>
-  context.partitionOf(place)?.isr ?? [];
+  context.metadataOf(place)?.isr ?? [];

@@ -43,7 +43,7 @@ export function foldsOf(command: MetadataCommand, context: EventContext): readon
         ),
       ];
     case "updateIsr": {
-      const before = context.partitionOf(command)?.isr ?? [];
+      const before: readonly number[] = context.metadataOf(command)?.isr ?? [];
       const after: readonly number[] = command.isr;
       return [...before, ...after]
         .filter((node) => before.includes(node) !== after.includes(node))
@@ -52,7 +52,7 @@ export function foldsOf(command: MetadataCommand, context: EventContext): readon
     case "setPartitionLeader":
     case "reportPartitionLeader": {
       const [partition, leader] = [partitionNoun(command), nodeNoun(command.leader)];
-      const before = context.partitionOf(command)?.leader ?? NO_NODE;
+      const before = context.metadataOf(command)?.leader ?? NO_NODE;
       if (command.leader === NO_NODE) return [fold(partition, "are offline")];
       if ("unclean" in command && command.unclean)
         return [fold(partition, "have leaders from outside the ISR")];

@@ -1,4 +1,4 @@
-import type { CausedEvent } from "../../../sim/index.ts";
+import type { PartitionChange } from "../../../metadata/index.ts";
 import { isInternal } from "../../cluster/partitionView.ts";
 import { nodeList, partitionNoun } from "../../narration/richText.ts";
 import { type Answer, blamedEach, shown, tell } from "../answer.ts";
@@ -6,7 +6,7 @@ import { distinct, hasStep } from "../diagram.ts";
 import type { Fault } from "../faults.ts";
 import { fenceCause, fenceOf } from "../fence.ts";
 import { findPartition, leaveCause } from "../partition.ts";
-import { type EventOf, isKind, type Past } from "../past.ts";
+import type { EventOf, Past } from "../past.ts";
 
 type Applied = EventOf<"commandApplied">;
 
@@ -26,14 +26,11 @@ export function withSiblings(now: Past, first: Applied, found: Answer): Answer {
   const endId = now.first("actionTaken", ({ id }) => id > first.id)?.id ?? Infinity;
   const isSibling = ({ id, event }: Applied): boolean =>
     first.id < id && id < endId && event.command.kind === kind;
-  let applied: Applied | null = null;
-  const losers: Loser[] = [];
-  // A command's effects follow it directly.
-  for (const one of now.events("commandApplied", "isrChanged", "partitionLeaderChanged")) {
-    if (isKind(one, "commandApplied")) applied = isSibling(one) ? one : null;
-    else if (applied?.turn === one.turn)
-      for (const node of losersOf(one)) losers.push({ node, applied });
-  }
+  const losers = now
+    .all("commandApplied", isSibling)
+    .flatMap((applied) =>
+      applied.event.changes.flatMap(losersOf).map((node) => ({ node, applied })),
+    );
   const others = distinct(losers, ({ node }) => node)
     .map((loser) => ({ ...loser, fault: faultOf(now, loser) }))
     .filter(({ fault }) => fault && !hasStep(found.reasons[0], fault.event));
@@ -48,10 +45,10 @@ export function withSiblings(now: Past, first: Applied, found: Answer): Answer {
   return { ...found, reasons: [shown(found.reasons[0], found.reasons[1]), { ...more, marks: [] }] };
 }
 
-function losersOf({ event }: CausedEvent): readonly number[] {
-  if (!("topic" in event) || isInternal(event.topic)) return [];
-  if (event.kind === "isrChanged") return event.from.filter((node) => !event.to.includes(node));
-  return event.kind === "partitionLeaderChanged" ? [event.from] : [];
+function losersOf({ before, after }: PartitionChange): readonly number[] {
+  if (before === null || after === null || isInternal(after.topic)) return [];
+  const left = before.isr.filter((node) => !after.isr.includes(node));
+  return before.leaderEpoch === after.leaderEpoch ? left : [before.leader, ...left];
 }
 
 function faultOf(now: Past, { node, applied }: Loser): Fault | null | undefined {
