@@ -151,6 +151,7 @@ export type BrokerEvent = RaftContext &
     | {
         readonly kind: "partitionLeaderChanged";
         readonly topic: string;
+        readonly topicId: string;
         readonly partition: number;
         readonly from: NodeId;
         readonly to: NodeId;
@@ -185,9 +186,12 @@ export type BrokerEvent = RaftContext &
     | {
         readonly kind: "recordsAppended";
         readonly topic: string;
+        readonly topicId: string;
         readonly partition: number;
         readonly baseOffset: Offset;
         readonly lastOffset: Offset;
+        /** The epoch in which a leader appended the batch. */
+        readonly leaderEpoch: LeaderEpoch;
         readonly asLeader: boolean;
         /** In "raft" mode, the committed entry that held the batch. Its term is the batch's leader epoch. */
         readonly entry?: { readonly index: Index; readonly term: Term };
@@ -235,6 +239,12 @@ export type BrokerEvent = RaftContext &
         readonly topic: string;
         readonly partition: number;
         readonly errorCode: ErrorCode;
+        /** The same object as in the "requestReceived" event, even if the request was forwarded. */
+        readonly records: Uint8Array | null;
+        /** The offset at which this broker's replica has the records, or -1. */
+        readonly baseOffset: number;
+        /** In "raft" mode, the entry in which this broker has proposed them. */
+        readonly entry?: { readonly index: Index; readonly term: Term };
         /**
          * The leadership sources that were consulted, in order. The last one determined the leader, unless it
          * had no entry for the partition.
@@ -267,6 +277,8 @@ export type BrokerEvent = RaftContext &
         readonly partition: number;
         readonly producerId: number;
         readonly baseOffset: Offset;
+        /** In "raft" mode, the committed entry that held the retry. */
+        readonly entry?: { readonly index: Index; readonly term: Term };
       }
     /** A consumer's fetch of a partition failed. */
     | {

@@ -146,8 +146,16 @@ export interface SentRecord {
   readonly acks: 0 | 1 | -1;
 }
 
+/** Tells a record from others with the same key and value. */
+export interface RecordIdentity {
+  /** The IDs of the requests that carried the record, oldest first. */
+  readonly requests: readonly number[];
+  /** The ID of the operation, for a record of the interactive client. */
+  readonly operation?: number;
+}
+
 /** A record that was acknowledged to a client. */
-export interface AcknowledgedRecord {
+export interface AcknowledgedRecord extends RecordIdentity {
   readonly client: number;
   readonly topic: string;
   readonly partition: number;
@@ -162,7 +170,7 @@ export interface AcknowledgedRecord {
 }
 
 /** An unacknowledged record, which may or may not be in the log ("indeterminate" in Jepsen). */
-export interface UnacknowledgedRecord {
+export interface UnacknowledgedRecord extends RecordIdentity {
   readonly client: number;
   readonly topic: string;
   readonly partition: number;

@@ -17,7 +17,13 @@ function filled(history: HistoryLog): HistoryLog {
   } as const;
   for (let offset = 0; offset < RECORDS; offset++) {
     history.sendRequest(2, 0, 1, nodeId(1), { kind: "metadata" }, offset);
-    history.acknowledge({ ...said, offset, value: `c2-${offset}`, atUs: offset });
+    history.acknowledge({
+      ...said,
+      requests: [offset + 1],
+      offset,
+      value: `c2-${offset}`,
+      atUs: offset,
+    });
   }
   return history;
 }
@@ -28,7 +34,15 @@ test("an unbounded history keeps every acknowledged record", () => {
 
 test("a bounded history stays bounded when one request has many records", () => {
   const history = new HistoryLog(false);
-  const record = { client: 2, topic: "t", partition: 0, key: null, value: "v", atUs: 0 };
+  const record = {
+    client: 2,
+    topic: "t",
+    partition: 0,
+    key: null,
+    value: "v",
+    requests: [1],
+    atUs: 0,
+  };
   for (let offset = 0; offset < 50_000; offset++) {
     history.acknowledge({ ...record, offset, acks: 1, idempotent: false });
   }

@@ -38,6 +38,8 @@ const RECORD_BYTES = 150;
 
 /** Records the history of all clients. */
 export class HistoryLog implements History {
+  /** Receives the frame in which a produce request is sent. */
+  onProduceFrame?: (frame: Uint8Array, request: number) => void;
   readonly #keepsAll: boolean;
   #requests: RequestRecord[] = [];
   #requestCount = 0;
@@ -64,6 +66,10 @@ export class HistoryLog implements History {
 
   get requests(): readonly RequestRecord[] {
     return this.#requests;
+  }
+
+  get nextRequestId(): number {
+    return this.#requestCount + 1;
   }
 
   get operations(): readonly OperationRecord[] {

@@ -14,7 +14,7 @@ import type {
   FetchResponse,
   ProduceResponse,
 } from "../wire/index.ts";
-import type { Reply, RequestFacts } from "./history.ts";
+import type { RecordIdentity, Reply, RequestFacts } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type {
   AdminOperation,
@@ -41,6 +41,8 @@ interface Operation<Invocation extends ClientOperation = ClientOperation> {
   readonly deadlineUs: number;
   attempt: number;
   metadataAttempt: number;
+  /** The IDs of a record's produce requests, which a resend continues. */
+  readonly requests: number[];
   /** The position of a consume operation. */
   fetchOffset: Offset;
   /** Assigned to an idempotent record at its first attempt, and repeated by every retry. */
@@ -110,6 +112,7 @@ export class InteractiveClient {
       deadlineUs: nowUs + timeoutUs,
       attempt: 0,
       metadataAttempt: 0,
+      requests: [],
       fetchOffset: offset(0),
     };
     if (record !== undefined) this.#lastProduce = operation as Operation<ProduceOperation>;
@@ -209,10 +212,11 @@ export class InteractiveClient {
       ...(stamp && { sequence: stamp.baseSequence }),
     };
     const facts: RequestFacts = { kind: "produce", topic, partition, key, value, acks, ...counts };
+    operation.requests.push(this.#network.nextRequestId);
     operation.unansweredCount = (operation.unansweredCount ?? 0) + 1;
     this.#send(operation, node, request, facts, (reply) => {
       if (reply.kind === "sent") {
-        const record = { client: this.#client, topic, partition, value, atUs: this.#host.nowUs };
+        const record = { ...this.#identify(operation), topic, partition, value };
         this.#history.unacknowledged.push({ ...record, idempotent: false, reason: "acks0" });
         return this.#end(operation, "done");
       }
@@ -270,8 +274,8 @@ export class InteractiveClient {
     identity?.acknowledged.set(place, Math.max(lastAcknowledged, baseSequence));
     if (acks !== 0) {
       const { baseOffset } = result;
-      const details = { offset: baseOffset, acks, idempotent, atUs: this.#host.nowUs };
-      this.#history.acknowledge({ client: this.#client, topic, partition, key, value, ...details });
+      const details = { offset: baseOffset, acks, idempotent, ...this.#identify(operation) };
+      this.#history.acknowledge({ topic, partition, key, value, ...details });
     }
     this.#end(operation, "done");
   }
@@ -458,12 +462,18 @@ export class InteractiveClient {
     });
   }
 
-  #end({ id, invocation, stamp, isReplaced }: Operation, state: "done" | "gaveUp"): void {
+  /** The fields by which the history knows an operation's record. */
+  #identify({ id, requests }: Operation): RecordIdentity & { client: number; atUs: number } {
+    return { client: this.#client, operation: id, requests: [...requests], atUs: this.#host.nowUs };
+  }
+
+  #end(operation: Operation, state: "done" | "gaveUp"): void {
+    const { id, invocation, stamp, isReplaced } = operation;
     if (isReplaced) return;
     if (invocation.kind === "repair") this.repairing.delete(repairedNode(invocation));
     if (invocation.kind === "produce" && state === "gaveUp") {
       const { topic, partition, value, idempotent = false } = invocation;
-      const record = { client: this.#client, topic, partition, value, atUs: this.#host.nowUs };
+      const record = { ...this.#identify(operation), topic, partition, value };
       this.#history.unacknowledged.push({ ...record, idempotent, reason: "failed" });
       // The sequence may now have a gap, after which the broker would reject every record.
       if (stamp?.producerId === this.#identity?.producerId) this.#identity = null;

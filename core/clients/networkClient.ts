@@ -119,6 +119,11 @@ export class NetworkClient {
     this.#history = history;
   }
 
+  /** The ID that the next recorded request gets. */
+  get nextRequestId(): number {
+    return this.#history.nextRequestId;
+  }
+
   /** Calls `onReply` exactly once, unless `closeAll` is called first. Sends nothing after `closeAll`. */
   send(
     node: NodeId,
@@ -137,8 +142,12 @@ export class NetworkClient {
         if (!this.#isClosed) onReply(reply);
       },
       timeoutUs,
-      // Producers and consumers send too many frames to keep them all.
-      part.operation === 0 ? undefined : (frames) => this.#history.noteFrames(id, frames),
+      (frames) => {
+        if (frames.api === "produce" && frames.answer === null)
+          this.#history.onProduceFrame?.(frames.request, id);
+        // Producers and consumers send too many frames to keep them all.
+        if (part.operation !== 0) this.#history.noteFrames(id, frames);
+      },
     );
   }
 

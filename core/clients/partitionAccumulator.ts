@@ -12,6 +12,8 @@ export interface Batch {
   readonly timestampMs: number;
   /** The number of times the batch has been sent. */
   attempts: number;
+  /** The IDs of the requests in which it was sent. */
+  requests: readonly number[];
   /** The earliest time of the next attempt. */
   notBeforeUs: number;
   /** -1 until the batch is first sent. Retries preserve it, so that the broker can detect duplicates. */
@@ -76,6 +78,7 @@ export class PartitionAccumulator {
       createdAtUs: nowUs,
       timestampMs: wallClockMs({ nowUs, wallOffsetUs }),
       attempts: 0,
+      requests: [],
       notBeforeUs: 0,
       baseSequence: -1,
       producerEpoch: -1,

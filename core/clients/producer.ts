@@ -257,6 +257,7 @@ export class Producer implements Program {
       accumulator.send(node);
       const batch = accumulator.inFlight.at(-1);
       assert(batch !== undefined, "a batch that was sent is in flight");
+      batch.requests = [...batch.requests, this.#network.nextRequestId];
       return { accumulator, batch };
     });
     const batches = sent.map(({ batch }) => ({ ...batch, producerId: this.#producerId }));
@@ -335,14 +336,14 @@ export class Producer implements Program {
   #acknowledge(accumulator: PartitionAccumulator, batch: Batch, baseOffset: number): void {
     accumulator.acknowledged(batch);
     const { client, topic, acks, idempotent } = this.#settings;
-    const { partition } = batch;
+    const { partition, requests } = batch;
     const { nowUs: atUs } = this.#host;
     this.#acknowledgedCount += batch.records.length;
     if (acks === 0) return this.#recordUnacknowledged(batch, "acks0");
     for (const [at, { key, value: wholeValue }] of batch.records.entries()) {
       const value = valueName(wholeValue);
       const offset = baseOffset < 0 ? -1 : baseOffset + at;
-      const details = { offset, key, value, acks, idempotent, atUs };
+      const details = { offset, key, value, acks, idempotent, requests, atUs };
       this.#history.acknowledge({ client, topic, partition, ...details });
     }
   }
@@ -353,12 +354,12 @@ export class Producer implements Program {
     this.#recordUnacknowledged(batch, "failed");
   }
 
-  #recordUnacknowledged({ partition, records }: Batch, reason: "acks0" | "failed"): void {
+  #recordUnacknowledged({ partition, records, requests }: Batch, reason: "acks0" | "failed"): void {
     const { client, topic, idempotent } = this.#settings;
     const { nowUs: atUs } = this.#host;
     for (const record of records) {
       const value = valueName(record.value);
-      const sent = { client, topic, partition, value, idempotent };
+      const sent = { client, topic, partition, value, idempotent, requests };
       this.#history.unacknowledged.push({ ...sent, reason, atUs });
     }
   }

@@ -52,6 +52,7 @@ function acknowledged(...values: string[]): HistoryLog {
       value,
       acks: -1,
       idempotent: true,
+      requests: [offset + 1],
       atUs: 5,
     });
   }
@@ -74,7 +75,7 @@ describe("acknowledged records", () => {
   test("with an unknown offset must be somewhere in the log", () => {
     const history = new HistoryLog();
     const record = { client: 2, ...AT, offset: -1, key: "k", value: "c2-9", acks: -1 } as const;
-    history.acknowledge({ ...record, idempotent: true, atUs: 5 });
+    history.acknowledge({ ...record, idempotent: true, requests: [9], atUs: 5 });
     expect(lostRecords(history, logs("c2-1", "c2-9"))).toEqual([]);
     expect(lostRecords(history, logs("c2-1"))).toHaveLength(1);
   });

@@ -53,6 +53,7 @@ export type {
   RequestFacts,
   RequestFrames,
   RequestOutcome,
+  RecordIdentity,
   RequestRecord,
   Seek,
   SentRecord,

@@ -193,6 +193,7 @@ export class Projector {
       this.#followed,
       world.options.controllerCount,
     ));
+    context.ledger = world.ledger;
     context.lessonActions = this.lessonActions;
     context.setupActions = this.setupActions;
     context.isPlain = context.followed !== null && world.options.emptyRaftLogs === true;

@@ -16,6 +16,7 @@ export interface WorldSource extends Pick<
   | "writes"
   | "disk"
   | "history"
+  | "ledger"
   | "clients"
   | "losses"
   | "rules"

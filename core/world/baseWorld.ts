@@ -46,6 +46,7 @@ import { actionEvent } from "./actionEvent.ts";
 import type { Extensions } from "./extensions.ts";
 import type { WorldHooks } from "./hooks.ts";
 import { observingConfig } from "./hooks.ts";
+import { Ledger } from "./ledger.ts";
 import { OwnTerms } from "./ownTerms.ts";
 import { Scheduler } from "./scheduler.ts";
 import { createNetworkFaults } from "../machines/network/networkFaults.ts";
@@ -69,6 +70,12 @@ type ScheduledEvent =
  */
 export class BaseWorld {
   readonly options: RunOptions;
+  /**
+   * The fate of each appended batch. Empty unless the hooks receive events.
+   *
+   * @internal
+   */
+  readonly ledger: Ledger;
   readonly #hooks: WorldHooks;
   readonly #scheduler = new Scheduler<ScheduledEvent>();
   readonly #network: Network;
@@ -110,6 +117,9 @@ export class BaseWorld {
     this.#script = [...run.actions];
     this.#hooks = hooks;
     this.#history = new HistoryLog(hooks.keepHistory ?? true);
+    this.ledger = hooks.ledger ?? new Ledger();
+    const events = hooks.onEvent !== undefined || hooks.causes !== undefined;
+    if (events) this.#history.onProduceFrame = (frame, id) => this.ledger.sent(frame, id);
     const brokerRules = this.#brokerRules;
     brokerRules.sentTransactions = this.#history.transactions;
     brokerRules.haltsAtAnomaly = hooks.haltsAtAnomaly ?? false;
@@ -139,7 +149,7 @@ export class BaseWorld {
         ...brokerSettings(this.options, hooks.codecs),
         contract: (this.options.contractChecker ?? checksSteps) ? "on" : "off",
       },
-      events: hooks.onEvent !== undefined || hooks.causes !== undefined,
+      events,
       causes: hooks.causes ?? null,
       isChecked: hooks.checkers ?? true,
       keepRecent,
@@ -601,6 +611,7 @@ export class BaseWorld {
     const { onEvent, causes } = this.#hooks;
     if (onEvent === undefined && causes === undefined) return;
     const worldEvent = { id: ++this.#eventCount, atUs: this.nowUs, node, event };
+    this.ledger.happened(worldEvent);
     causes?.happened(worldEvent);
     this.#hooks.onEvent?.(worldEvent);
   }

@@ -7,6 +7,7 @@ import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { Codecs } from "../run/brokerSettings.ts";
 import type { Recording } from "../run/run.ts";
 import type { CauseLog } from "./causeLog.ts";
+import type { Ledger } from "./ledger.ts";
 import type { WorldEvent } from "./worldEvent.ts";
 
 /** The members of a `World` that `WorldHooks.onStep` may read. */
@@ -28,6 +29,12 @@ export interface WorldHooks {
   readonly onStep?: (world: SteppedWorld) => void;
   /** Records what caused each event and message. Use a new log for each world. */
   readonly causes?: CauseLog;
+  /**
+   * Replaces the world's own ledger, for example to change its size.
+   *
+   * @internal
+   */
+  readonly ledger?: Ledger;
   /** The partition, such as "orders-0", whose Raft group also emits events. Pass it to `Projector.follow` too. */
   readonly followedGroup?: string | null;
   /** Called after any Raft group has handled a message, with all that it decided. */

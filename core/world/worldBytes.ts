@@ -6,6 +6,7 @@ import type { PartitionKey } from "../metadata/clusterMetadata.ts";
 import type { Flight } from "../machines/network/network.ts";
 import { MESSAGE_BYTES, payloadBytes } from "../machines/network/network.ts";
 import type { NodeProcess } from "../machines/node/process.ts";
+import type { Ledger } from "./ledger.ts";
 
 /** The objects behind one item, as measured in V8. */
 const BLOCK_OVERHEAD_BYTES = 200;
@@ -15,6 +16,7 @@ const REPLICA_BYTES = 3_000;
 interface Traffic {
   readonly nowUs: number;
   readonly clients: readonly ClientProbe[];
+  readonly ledger: Ledger;
   flights(): readonly Flight[];
 }
 
@@ -25,7 +27,7 @@ export function worldBytes(
   history: HistoryLog,
   rules: BrokerRules,
 ): number {
-  let bytes = diskBytes(processes) + history.sizeBytes + rules.sizeBytes;
+  let bytes = diskBytes(processes) + history.sizeBytes + rules.sizeBytes + world.ledger.sizeBytes;
   for (const { payload } of world.flights()) bytes += MESSAGE_BYTES + payloadBytes(payload);
   for (const client of world.clients) {
     if (client.kind === "producer") bytes += client.queuedCount * (client.valueBytes ?? 0);

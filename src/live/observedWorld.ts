@@ -14,6 +14,7 @@ import type { Entry } from "@chronik/core/raft";
 import { DEFAULT_RUN_OPTIONS, NO_DISK_FAULTS } from "@chronik/core/sim";
 import type { ActionBody, RunOptions, WorldEvent } from "@chronik/core/sim";
 import type { BrokerSource, ProcessSource, RaftSource, WorldSource } from "@chronik/core/view";
+import { Ledger } from "@chronik/core/world/ledger";
 import { BrokerClients } from "./brokerClients.ts";
 import type { ProxyEndpoint } from "./brokerProxy.ts";
 
@@ -37,6 +38,8 @@ export class ObservedWorld implements WorldSource {
   readonly cuts = [];
   readonly links = [];
   readonly losses = [];
+  /** Stays empty, because the brokers report no records. */
+  readonly ledger = new Ledger();
   readonly rules = [];
   readonly violation = null;
   /** Null if the brokers are read-only. */

@@ -468,7 +468,7 @@ export class Produce {
     const { topic, partition } = requested;
     const outcome = typeof result === "number" ? { errorCode: result, errorMessage: null } : result;
     const isRejected = "errorCode" in outcome;
-    this.#emitDecision(origin, requested, isRejected ? outcome.errorCode : ErrorCode.NONE);
+    this.#emitDecision(origin, requested, outcome);
     const key = partitionKey(topic, partition);
     if (isRejected) return { topic, partition, key, waits: NOTHING, baseOffset: -1, ...outcome };
     const { waits, baseOffset, logAppendTimeMs = NO_TIMESTAMP } = outcome;
@@ -483,14 +483,31 @@ export class Produce {
 
   #emitDecision(
     origin: Origin,
-    { topic, partition }: ProducePartition,
-    errorCode: ErrorCode,
+    { topic, partition, records }: ProducePartition,
+    outcome: Exclude<PartitionResult, ErrorCode>,
   ): void {
     const { out, leadershipSources } = this.#context;
     if (!out.wantsEvents) return;
     const steps = explainLeadership(leadershipSources, topic, partition);
     const connection = connectionOf(origin);
-    out.event({ kind: "produceDecided", connection, topic, partition, errorCode, steps });
+    const { errorCode, baseOffset, waits } =
+      "errorCode" in outcome
+        ? { errorCode: outcome.errorCode, baseOffset: -1, waits: NOTHING }
+        : { errorCode: ErrorCode.NONE, baseOffset: outcome.baseOffset, waits: outcome.waits };
+    const entry = waits.kind === "group" && {
+      entry: { index: waits.proposal.index, term: waits.proposal.term },
+    };
+    out.event({
+      kind: "produceDecided",
+      connection,
+      topic,
+      partition,
+      errorCode,
+      records,
+      baseOffset,
+      steps,
+      ...entry,
+    });
   }
 
   #deadlineUs(acks: 1 | -1, timeoutMs: number): number {

@@ -104,7 +104,7 @@ export class PartitionState implements StateMachine {
         return;
       case "duplicate":
         this.#decided(entry, ErrorCode.NONE, check.baseOffset);
-        this.#emitDuplicate(header.producerId, check.baseOffset);
+        this.#emitDuplicate(entry, header.producerId, check.baseOffset);
         return;
       case "next":
         this.#append(entry, header);
@@ -201,9 +201,9 @@ export class PartitionState implements StateMachine {
     if (this.#proposals[0]?.index === entry.index) this.ownRecordCount += header.recordCount;
     this.#decided(entry, ErrorCode.NONE, baseOffset);
     if (this.#out.wantsEvents) {
-      const { topic, partition } = log;
+      const { topic, topicId, partition } = log;
       const { isLeading: asLeader } = this;
-      const place = { topic, partition, baseOffset, lastOffset };
+      const place = { topic, topicId, partition, baseOffset, lastOffset, leaderEpoch };
       this.#out.event({
         kind: "recordsAppended",
         ...place,
@@ -234,9 +234,10 @@ export class PartitionState implements StateMachine {
     this.#proposals.shift();
   }
 
-  #emitDuplicate(producerId: number, baseOffset: Offset): void {
+  #emitDuplicate({ index, term }: Entry, producerId: number, baseOffset: Offset): void {
     if (!this.#out.wantsEvents) return;
     const { topic, partition } = this.log;
-    this.#out.event({ kind: "duplicateFound", topic, partition, producerId, baseOffset });
+    const entry = { index, term };
+    this.#out.event({ kind: "duplicateFound", topic, partition, producerId, baseOffset, entry });
   }
 }

@@ -173,7 +173,7 @@ export class Partitions {
     if (!this.#canVote()) return;
     const before = this.#known.get(key);
     this.#known.set(key, metadata);
-    this.#emitChanges(before, metadata);
+    this.#emitChanges(before, metadata, topic.topicId);
     if (this.#isCaughtUp) this.#takeRole(key, before, metadata, topic, index);
   }
 
@@ -363,7 +363,11 @@ export class Partitions {
     return log;
   }
 
-  #emitChanges(before: PartitionMetadata | undefined, after: PartitionMetadata): void {
+  #emitChanges(
+    before: PartitionMetadata | undefined,
+    after: PartitionMetadata,
+    topicId: string,
+  ): void {
     if (!this.#out.wantsEvents) return;
     const { topic, partition, leaderEpoch } = after;
     if (before?.leaderEpoch !== leaderEpoch) {
@@ -371,7 +375,7 @@ export class Partitions {
       const to = after.leader;
       const logEndOffset = this.logs.get(partitionKey(topic, partition))?.logEndOffset ?? 0;
       const change = { from, to, leaderEpoch, logEndOffset };
-      this.#out.event({ kind: "partitionLeaderChanged", topic, partition, ...change });
+      this.#out.event({ kind: "partitionLeaderChanged", topic, topicId, partition, ...change });
     }
     const { logStartOffset: start = FIRST_OFFSET } = after;
     const startBefore = before?.logStartOffset ?? FIRST_OFFSET;

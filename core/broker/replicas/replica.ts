@@ -47,7 +47,17 @@ export function appendToReplica(
   log.append({ ...batch, bytes, sequence });
   partitions.mayCompleteRequests = true;
   if (!out.wantsEvents) return;
-  out.event({ kind: "recordsAppended", topic, partition, baseOffset, lastOffset, asLeader });
+  const { topicId } = log;
+  out.event({
+    kind: "recordsAppended",
+    topic,
+    topicId,
+    partition,
+    baseOffset,
+    lastOffset,
+    leaderEpoch,
+    asLeader,
+  });
 }
 
 /** Appends a producer's batch at the leader, which assigns the offsets and the leader epoch. */

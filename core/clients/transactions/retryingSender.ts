@@ -80,11 +80,11 @@ export class RetryingSender {
     });
   }
 
-  /** Sends a request for one partition. `baseOffset` is null if it failed, or if its time ran out. */
+  /** Sends a request for one partition. `stored` is null if it failed, or if its time ran out. */
   toLeader(
     request: ProduceRequest,
     facts: RequestFacts,
-    then: (baseOffset: number | null) => void,
+    then: (stored: { readonly baseOffset: number; readonly request: number } | null) => void,
     deadlineUs = this.#host.nowUs + this.#options.clientDeliveryTimeoutUs,
   ): void {
     if (this.#host.nowUs > deadlineUs) return then(null);
@@ -92,10 +92,11 @@ export class RetryingSender {
     const again = (): void => this.toLeader(request, facts, then, deadlineUs);
     const leader = this.#metadata.leaderOf(topic, partition);
     if (leader === undefined) return this.#metadata.refresh(topic, again);
+    const id = this.#network.nextRequestId;
     this.#network.send(leader.node, request, facts, (reply) => {
       if (reply.kind === "answered" && reply.response.api === "produce") {
         const { errorCode, baseOffset } = reply.response.partitions[0]!;
-        if (errorCode === ErrorCode.NONE) return then(baseOffset);
+        if (errorCode === ErrorCode.NONE) return then({ baseOffset, request: id });
         if (!isRetriable(errorCode)) return then(null);
         if (isInvalidMetadata(errorCode)) this.#metadata.forgetLeader(topic, partition);
       } else this.#metadata.forgetNode(leader.node);

@@ -236,17 +236,17 @@ export class TransactionalProducer implements Program {
     this.#sender.toLeader(
       { api: "produce", transactionalId, acks: -1, timeoutMs, partitions },
       { kind: "produce", ...place, ...first, recordCount: batch.length, partitionCount: 1 },
-      (baseOffset) => {
+      (stored) => {
         if (this.#transaction !== transaction) return;
-        if (baseOffset === null) {
+        if (stored === null) {
           transaction.hasFailed = true;
           this.#failedCount += batch.length;
           return then();
         }
         this.#acknowledgedCount += batch.length;
+        const common = { client, ...place, idempotent: true, requests: [stored.request] };
         for (const [at, { key, value }] of batch.entries()) {
-          const offset = baseOffset + at;
-          transaction.acknowledged.push({ client, ...place, offset, key, value, idempotent: true });
+          transaction.acknowledged.push({ ...common, offset: stored.baseOffset + at, key, value });
         }
         then();
       },

@@ -13,43 +13,28 @@ export interface Lead {
   readonly fromUs: number;
 }
 
-/** Replicas that were removed from a partition's ISR. */
-export interface IsrShrink {
-  readonly atUs: number;
-  readonly key: PartitionKey;
-  readonly nodes: readonly NodeId[];
-}
-
-/** Records the leader and ISR changes of all partitions. */
+/** Records which running broker leads each partition. */
 export class LeaderNotes {
   /**
    * The leaders of each partition in chronological order. Each leadership lasts until the next one starts.
    */
   readonly leads = new Map<PartitionKey, Lead[]>();
-  readonly isrShrinks: IsrShrink[] = [];
-  /** The current ISR of each partition. */
-  readonly isr = new Map<PartitionKey, readonly NodeId[]>();
   #seen = "";
 
-  /** Must be called after every step of the world. Returns whether a leader may have changed. */
-  look({ processes, nowUs }: Pick<World, "processes" | "nowUs">): boolean {
+  /** Must be called after every step of the world. */
+  look({ processes, nowUs }: Pick<World, "processes" | "nowUs">): void {
     // Leadership changes only when a node applies metadata, starts, stops or pauses.
     const seen = processes.map(processSignature).join();
-    if (seen === this.#seen) return false;
+    if (seen === this.#seen) return;
     this.#seen = seen;
     const known = mostUpToDateBroker(processes)?.metadata.partitions ?? [];
-    for (const [key, { topic, isr }] of known) {
-      if (isInternalTopic(topic)) continue;
-      if (!this.leads.has(key)) this.leads.set(key, []);
-      const nodes = this.isr.get(key)?.filter((node) => !isr.includes(node)) ?? [];
-      if (nodes.length > 0) this.isrShrinks.push({ atUs: nowUs, key, nodes });
-      this.isr.set(key, isr);
+    for (const [key, { topic }] of known) {
+      if (!isInternalTopic(topic) && !this.leads.has(key)) this.leads.set(key, []);
     }
     for (const [key, leads] of this.leads) {
       const node = leaderOf(processes, key);
       if (node !== leads.at(-1)?.node) leads.push({ node, fromUs: nowUs });
     }
-    return true;
   }
 }
 

@@ -59,7 +59,7 @@ function fetchedRecords(progress: Progress): { input: Input; record: BatchRecord
   const deliveries = fetches.filter(({ fromOffset, toOffset }) => toOffset > fromOffset);
   return log.kept
     .filter((one) => intersection(offsetsBetween(one.baseOffset, one.lastOffset + 1), fetched)[0])
-    .flatMap(({ bytes }) => recordsIn(bytes))
+    .flatMap(({ id }) => recordsIn(log.bytes.get(id) ?? null))
     .filter(({ offset }) => includes(fetched, offset))
     .map((record) => {
       const { offset } = record;

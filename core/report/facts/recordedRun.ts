@@ -4,12 +4,13 @@ import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import type { Violation } from "../../invariants/checker.ts";
 import { OWN_CLIENT_ID } from "../../clients/requests/exchange.ts";
 import type { Run } from "../../run/run.ts";
+import { dropOf } from "../../world/ledger.ts";
 import type { World } from "../../world/world.ts";
 import type { ReportSpan } from "../runReport.ts";
 import { filterRequests } from "./clientRequests.ts";
 import type { SentRequest } from "./clientRequests.ts";
 import type { Fault, Step } from "./faults.ts";
-import type { IsrShrink, Lead, LeaderNotes } from "./leaderNotes.ts";
+import type { Lead } from "./leaderNotes.ts";
 import { collectMembers } from "./members.ts";
 import type { Member, MemberEvent } from "./members.ts";
 import { matchOutputs } from "./outputs.ts";
@@ -20,6 +21,7 @@ import type { Progress } from "./progress.ts";
 import { collectReadings } from "./readings.ts";
 import type { Rejection } from "./rejections.ts";
 import { Replay } from "./replay.ts";
+import type { IsrShrink } from "./replay.ts";
 import { collectSentRecords } from "./sentRecords.ts";
 import type { SentRecord } from "./sentRecords.ts";
 import { findOpenTransactions } from "./transactions.ts";
@@ -68,7 +70,7 @@ export function playRecorded(run: Run, span: ReportSpan): RecordedRun {
   const { world, logs, leaders, memberEvents, transactionChanges, steps } = replay;
   const { all } = replay.requests;
   const requests = all.filter((one) => one.sentAtUs >= startUs && one.client !== OWN_CLIENT_ID);
-  const writes = collectWrites(requests, logs);
+  const writes = collectWrites(requests, logs, world.ledger);
   const sent = collectSentRecords(writes);
   const members = collectMembers(all, memberEvents, logs);
   const present = members.filter(({ left }) => left === null || left.atUs >= startUs);
@@ -93,8 +95,8 @@ export function playRecorded(run: Run, span: ReportSpan): RecordedRun {
     inputs: matchOutputs(progress, sent),
     openTransactions: findOpenTransactions(transactionChanges, all),
     leads: leaders.leads,
-    isrShrinks: leaders.isrShrinks,
-    missing: unavailableIsrMembers(world, leaders),
+    isrShrinks: replay.isrShrinks,
+    missing: unavailableIsrMembers(world, logs.all),
     steps,
     faults: steps.flatMap(({ atUs, fault }) => (fault === null ? [] : { atUs, ...fault })),
     violation: world.violation,
@@ -106,7 +108,7 @@ export function playRecorded(run: Run, span: ReportSpan): RecordedRun {
 function isLost(write: Write): boolean {
   const { batch, baseOffset, sequence, log } = write;
   if (!isAcknowledged(write) || baseOffset < 0 || log === undefined) return false;
-  return batch === null ? sequence !== null : !batch.isKept;
+  return batch === null ? sequence !== null : dropOf(batch) !== undefined;
 }
 
 function isActive(progress: Progress, members: readonly Member[], sinceUs: number): boolean {
@@ -134,11 +136,11 @@ function autoCreatedTopics(
 
 function unavailableIsrMembers(
   { processes }: World,
-  { isr }: LeaderNotes,
+  logs: readonly PartitionLog[],
 ): Map<PartitionKey, NodeId[]> {
   const isAway = (node: NodeId): boolean => {
     const process = processes[node - 1];
     return process?.state !== "running" || process.isPaused;
   };
-  return new Map([...isr].map(([key, nodes]) => [key, nodes.filter(isAway)]));
+  return new Map(logs.map(({ key, metadata }) => [key, metadata.isr.filter(isAway)]));
 }

@@ -1,10 +1,17 @@
+import { decodeBase64 } from "../../base/base64.ts";
 import { nodeName } from "../../base/format.ts";
+import type { NodeId } from "../../base/ids.ts";
+import { positionIn } from "../../invariants/partition/committedBatches.ts";
+import { partitionKey } from "../../metadata/clusterMetadata.ts";
+import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
+import type { PartitionChange } from "../../metadata/index.ts";
 import type { Action } from "../../actions/actions.ts";
 import { createWorld } from "../../world/world.ts";
 import type { Exchange } from "../../clients/requests/exchange.ts";
 import { affectsBroker } from "../../clients/requests/faultSpec.ts";
 import { describeFault, describeHit } from "../../clients/requests/faultText.ts";
 import type { Run } from "../../run/run.ts";
+import { Ledger } from "../../world/ledger.ts";
 import type { World } from "../../world/world.ts";
 import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { ReportSpan } from "../runReport.ts";
@@ -13,22 +20,32 @@ import { actionStep } from "./faults.ts";
 import type { Step } from "./faults.ts";
 import { LeaderNotes } from "./leaderNotes.ts";
 import type { MemberEvent } from "./members.ts";
-import { markTransactions, PartitionLogs } from "./partitionLogs.ts";
+import { PartitionLogs } from "./partitionLogs.ts";
 import { Rejections } from "./rejections.ts";
 import type { TransactionChange } from "./transactions.ts";
+
+/** Replicas that were removed from a partition's ISR. */
+export interface IsrShrink {
+  readonly atUs: number;
+  readonly key: PartitionKey;
+  readonly nodes: readonly NodeId[];
+}
 
 /** Replays a run to the end of a span, and takes notes. Steps and rejections before the span are left out. */
 export class Replay {
   readonly world: World;
   readonly requests = new ClientRequests();
   readonly leaders = new LeaderNotes();
-  readonly logs = new PartitionLogs();
+  readonly logs: PartitionLogs;
+  readonly isrShrinks: IsrShrink[] = [];
   readonly rejections: Rejections;
   readonly memberEvents: MemberEvent[] = [];
   readonly transactionChanges: TransactionChange[] = [];
   readonly steps: Step[] = [];
   readonly skipped = new Set<Action>();
   readonly #fromUs: number;
+  readonly #bytes = new Map<number, Uint8Array | null>();
+  #appliedIndex = 0;
   /** The index in `steps` and the number of the hits with each text. */
   readonly #hits = new Map<string, { readonly at: number; count: number }>();
   /** When each request fault was injected. */
@@ -37,7 +54,16 @@ export class Replay {
   constructor(run: Run, { fromUs, toUs }: ReportSpan) {
     this.#fromUs = fromUs;
     this.rejections = new Rejections(run.options);
+    // A report accounts for every request, and keeps all of them anyway.
+    const ledger = new Ledger(Infinity);
     this.world = createWorld(run, {
+      ledger,
+      decodeBase64: (text) => {
+        const [frame, request] = [decodeBase64(text), this.requests.all.at(-1)];
+        // The world decodes a frame right after it has reported the action that sends it.
+        if (request?.body.api === "produce") ledger.sent(frame, request);
+        return frame;
+      },
       onEvent: (event) => this.#observe(event),
       onSocketAnswer: (reply) => this.requests.responded(reply, this.world.nowUs),
       keepRecent: false,
@@ -50,13 +76,13 @@ export class Replay {
     }
     this.#runUntil(toUs);
     this.#noteUnusedFaults();
-    for (const log of this.logs.all) markTransactions(log);
+    this.logs = new PartitionLogs(ledger, this.#bytes);
   }
 
   #runUntil(untilUs: number): void {
     const { world } = this;
     for (;;) {
-      if (this.leaders.look(world)) this.logs.look(world.processes, world.nowUs);
+      this.leaders.look(world);
       const nextAtUs = world.nextEventAtUs();
       if (nextAtUs === null || nextAtUs > untilUs) return;
       world.stepTimestamp();
@@ -64,11 +90,23 @@ export class Replay {
   }
 
   #observe(worldEvent: WorldEvent): void {
-    const { event, atUs, node } = worldEvent;
+    const { id, event, atUs, node } = worldEvent;
     this.requests.observe(worldEvent);
     switch (event.kind) {
-      case "recordsAppended":
-        return this.logs.appended(event, this.world.processes[node - 1]!, atUs);
+      case "recordsAppended": {
+        if (!event.asLeader && event.entry === undefined) return;
+        const { broker } = this.world.processes[node - 1]!;
+        const { batches = [] } =
+          broker?.replicas.get(partitionKey(event.topic, event.partition)) ?? {};
+        return void this.#bytes.set(
+          id,
+          batches[positionIn(batches, event.baseOffset)]?.bytes ?? null,
+        );
+      }
+      case "commandApplied":
+        if (event.index <= this.#appliedIndex) return;
+        this.#appliedIndex = event.index;
+        return void this.isrShrinks.push(...event.changes.flatMap((one) => shrinkOf(one, atUs)));
       case "groupRebalanceBegan":
       case "groupGenerationFormed":
       case "groupEmptied":
@@ -146,4 +184,10 @@ export class Replay {
     }
     this.steps.sort((a, b) => a.atUs - b.atUs);
   }
+}
+
+function shrinkOf({ before, after }: PartitionChange, atUs: number): IsrShrink | [] {
+  if (before === null || after === null) return [];
+  const nodes = before.isr.filter((node) => !after.isr.includes(node));
+  return nodes.length === 0 ? [] : { atUs, key: partitionKey(after.topic, after.partition), nodes };
 }

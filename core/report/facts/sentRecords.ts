@@ -1,5 +1,6 @@
 import { groupBy } from "../../base/groupBy.ts";
 import type { BatchRecord } from "../../wire/index.ts";
+import { dropOf } from "../../world/ledger.ts";
 import { isAcknowledged } from "./writes.ts";
 import type { Write } from "./writes.ts";
 
@@ -34,7 +35,7 @@ export function collectSentRecords(writes: readonly Write[]): readonly SentRecor
     const isVaried = stream.some(({ contents }) => contents.some((one) => one !== sample));
     const unconfirmed = new Map<string, SentRecord[]>();
     for (const write of stream) {
-      const { client, topic, batch } = write;
+      const { client, topic, batch, log } = write;
       for (const [at, content] of write.contents.entries()) {
         const earlier = (unconfirmed.get(content) ?? []).filter((one) => isOpen(one, write));
         let sent = earlier.find(({ attempts }) => isRetry(attempts.at(-1)!, write, isVaried));
@@ -46,8 +47,9 @@ export function collectSentRecords(writes: readonly Write[]): readonly SentRecor
         unconfirmed.set(content, earlier);
         sent.attempts.push(write);
         if (
-          batch?.isKept &&
-          batch.hiddenAs === undefined &&
+          batch !== null &&
+          dropOf(batch) === undefined &&
+          !log?.hidden.has(batch) &&
           sent.copies.every((copy) => copy.write.batch !== batch)
         ) {
           sent.copies.push({ write, offset: batch.baseOffset + at });

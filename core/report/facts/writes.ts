@@ -1,12 +1,12 @@
-import { groupBy } from "../../base/groupBy.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode, readBatchHeader } from "../../wire/index.ts";
 import type { BatchRecord } from "../../wire/index.ts";
+import type { AppendedBatch, Ledger } from "../../world/ledger.ts";
 import { filterRequests } from "./clientRequests.ts";
 import type { SentRequest } from "./clientRequests.ts";
-import type { AppendedBatch, PartitionLog, PartitionLogs } from "./partitionLogs.ts";
+import type { PartitionLog, PartitionLogs } from "./partitionLogs.ts";
 import { recordContent, recordsIn } from "./recordContent.ts";
 
 /** The records that one produce request sends to one partition. */
@@ -34,7 +34,7 @@ export interface Write {
   /** The offset of the first record, or -1 without a response. */
   readonly baseOffset: number;
   /** The batch that holds these records, or null if no broker appended them. */
-  batch: AppendedBatch | null;
+  readonly batch: AppendedBatch | null;
 }
 
 export const isAcknowledged = ({ errorCode }: Write): boolean => errorCode === ErrorCode.NONE;
@@ -46,21 +46,23 @@ export const countRecords = (writes: readonly Write[]): number =>
 export function collectWrites(
   requests: readonly SentRequest[],
   logs: PartitionLogs,
+  ledger: Ledger,
 ): readonly Write[] {
-  const writes = filterRequests(requests, "produce").flatMap((request) => writesIn(request, logs));
-  for (const [log, ofLog] of groupBy(writes, (write) => write.log)) {
-    if (log !== undefined) findBatches(ofLog, log);
-  }
-  return writes;
+  return filterRequests(requests, "produce").flatMap((request) => writesIn(request, logs, ledger));
 }
 
-function writesIn(request: SentRequest<"produce">, logs: PartitionLogs): Write[] {
+function writesIn(request: SentRequest<"produce">, logs: PartitionLogs, ledger: Ledger): Write[] {
   const { client, node, sentAtUs, endedAtUs, body, response } = request;
   return body.partitions.map((sent) => {
     const { topicId, partition, records: bytes } = sent;
     const log = logs.find(sent, sentAtUs);
     const topic = sent.topic || (log?.topic ?? topicId ?? "");
     const records = recordsIn(bytes);
+    const [contents, sequence] = [records.map(recordContent), sequenceKey(bytes)];
+    const batch = ledger.writeOf(request, { topic, partition })?.batch ?? null;
+    // A leader takes any batch with a known sequence number for a retry, whatever its records are.
+    const stored = sequence === null || batch === null ? null : log?.bytes.get(batch.id);
+    const isOther = stored && recordsIn(stored).map(recordContent).join() !== contents.join();
     const result = response?.partitions.find(
       (one) => one.topic === sent.topic && one.topicId === topicId && one.partition === partition,
     );
@@ -73,13 +75,13 @@ function writesIn(request: SentRequest<"produce">, logs: PartitionLogs): Write[]
       node,
       acks: body.acks,
       records,
-      contents: records.map(recordContent),
-      sequence: sequenceKey(bytes),
+      contents,
+      sequence,
       sentAtUs,
       endedAtUs,
       errorCode: body.acks === 0 ? ErrorCode.NONE : (result?.errorCode ?? null),
       baseOffset: result?.baseOffset ?? -1,
-      batch: null,
+      batch: isOther ? null : batch,
     };
   });
 }
@@ -88,25 +90,4 @@ function sequenceKey(batch: Uint8Array | null): string | null {
   const header = batch === null ? null : readBatchHeader(batch);
   if (header === null || header.producerId < 0) return null;
   return `${header.producerId} ${header.producerEpoch} ${header.baseSequence}`;
-}
-
-/** A response names the offset of its batch. Any other batch belongs to the last unanswered write like it. */
-function findBatches(writes: readonly Write[], log: PartitionLog): void {
-  const sinceUs = writes[0]!.sentAtUs;
-  const byOffset = groupBy(writes, (write) => (isAcknowledged(write) ? write.baseOffset : -1));
-  const unanswered = groupBy(byOffset.get(-1) ?? [], ({ contents }) => contents.join());
-  for (const batch of log.appended) {
-    if (batch.atUs < sinceUs) continue;
-    const content = recordsIn(batch.bytes).map(recordContent).join();
-    const named = (byOffset.get(batch.baseOffset) ?? []).filter(
-      ({ contents, endedAtUs }) => endedAtUs >= batch.atUs && contents.join() === content,
-    );
-    for (const write of named) write.batch = batch;
-    // An idempotent retry is answered with the offset of the batch that an earlier write appended.
-    if (named.some(({ sentAtUs }) => sentAtUs <= batch.atUs)) continue;
-    const write = unanswered
-      .get(content)
-      ?.findLast((one) => one.batch === null && one.sentAtUs <= batch.atUs);
-    if (write !== undefined) write.batch = batch;
-  }
 }

@@ -46,6 +46,7 @@ import { cached, Memo } from "../memo.ts";
 import { TransactionViews } from "./transactionViews.ts";
 
 const ADMIN_RESPONSES_MAX = 12;
+const NO_LOSSES: BrokerPartView["losses"] = [];
 
 /** The inputs that `BrokerViews.view` takes from the rest of the projection. */
 export interface BrokerScene {
@@ -63,8 +64,8 @@ export class BrokerViews {
   readonly #records = new RecordReader();
   readonly #partitions = new PartitionViews(this.#records);
   readonly #requests = new RequestViews();
-  readonly #losses = new Losses(this.#records);
-  readonly #duplicates = new Duplicates(this.#records);
+  readonly #losses = new Losses();
+  readonly #duplicates = new Duplicates();
   readonly #details = new PartitionDetails(this.#records);
   readonly #sent = new SentRecords();
   readonly #readBacks = new ReadBacks();
@@ -82,10 +83,7 @@ export class BrokerViews {
 
   /** `context` must not have observed the event yet. */
   observe(event: WorldEvent, context?: EventContext): void {
-    if (context !== undefined) {
-      this.#details.observe(event, context);
-      this.#losses.observe(event, context);
-    }
+    if (context !== undefined) this.#details.observe(event, context);
     this.#sent.observe(event);
     this.#requests.observe(event, context);
     this.#commits.observe(event);
@@ -156,8 +154,10 @@ export class BrokerViews {
   view(world: WorldSource, scene: BrokerScene): Omit<BrokerPartView, "inspection"> {
     const { processes, history, clients } = world;
     const pending = pendingViews(processes);
-    const losses = this.#losses.of(world, scene.metadata, scene.context.partitions);
-    const duplicates = this.#duplicates.of(world, scene.metadata);
+    // In Manual mode, which a followed group may be in, a record can be in flight for any time.
+    const losses =
+      scene.context.followed === null ? this.#losses.of(world, scene.metadata) : NO_LOSSES;
+    const duplicates = this.#duplicates.of(world);
     const drawn = Object.values(scene.partitions).filter((one) =>
       this.#partitions.isDrawn(one.name, one),
     );

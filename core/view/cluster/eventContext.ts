@@ -5,10 +5,9 @@ import type { PartitionChange, PartitionMetadata } from "../../metadata/index.ts
 import { isObserver } from "../../metadata/majority.ts";
 import type { Role } from "../../raft/role.ts";
 import type { Action } from "../../actions/actions.ts";
+import type { Ledger } from "../../world/ledger.ts";
 import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { LeaderProposed } from "../decisions/leaderReason.ts";
-import { noteRecords } from "./lostRecords.ts";
-import type { TakenRecords } from "./lostRecords.ts";
 import { obstacleTo } from "./obstacle.ts";
 import type { LogHistoryView } from "../model/log.ts";
 import type { PartitionView } from "../model/partition.ts";
@@ -49,16 +48,12 @@ export interface NodeContext {
 }
 
 /** A partition's state, according to the latest command that any node has applied. */
-export interface PartitionContext extends TakenRecords {
+export interface PartitionContext {
   metadata: PartitionMetadata;
   /** The reason for each proposed ISR, keyed by its member list. */
   readonly isrReasons: Map<string, string>;
   /** The latest proposal of each replica as the leader. */
   readonly leaderProposals: Map<number, LeaderProposed>;
-  /** The number of acks=0 requests that were silently rejected. */
-  refusedCount: number;
-  /** The number of replica truncations. Each may discard records that an old leader accepted. */
-  truncationCount: number;
   /** The highest value that any leader has reported so far; a new leader may not know it yet. */
   highWatermark: number;
   lastChange?: NonNullable<PartitionView["lastChange"]>;
@@ -132,6 +127,8 @@ export class EventContext {
   lastActor = "You";
 
   readonly controllerCount: number | undefined;
+  /** The rest of the ledger may already include later events. */
+  ledger?: Pick<Ledger, "lossIn">;
 
   constructor(nodeCount: number, followed: string | null = null, controllerCount?: number) {
     this.followed = followed;
@@ -451,11 +448,6 @@ export class EventContext {
       case "committed":
         this.committedIndex = Math.max(this.committedIndex, event.to);
         break;
-      case "replicaTruncated": {
-        const partition = this.partitionOf(event);
-        if (partition !== undefined) partition.truncationCount++;
-        break;
-      }
       case "highWatermarkAdvanced": {
         const partition = this.partitionOf(event);
         if (event.asLeader && partition !== undefined) {
@@ -489,16 +481,6 @@ export class EventContext {
       case "leaderProposed":
         this.partitionOf(event)?.leaderProposals.set(event.leader, event);
         break;
-      case "partitionLeaderChanged":
-      case "produceAnswered": {
-        const partition = this.partitionOf(event);
-        if (partition === undefined) break;
-        noteRecords(id, event, partition);
-        if (event.kind === "produceAnswered" && event.acks === 0 && event.errorCode !== 0) {
-          partition.refusedCount++;
-        }
-        break;
-      }
       case "commandApplied":
         if (event.index > this.appliedIndex) this.#apply(event, atUs);
         break;
@@ -546,12 +528,7 @@ export class EventContext {
       this.partitions.set(partitionName(after.topic, after.partition), {
         metadata: after,
         isrReasons: new Map(),
-        began: { to: after.leader, leaderEpoch: 0, logEndOffset: 0 },
-        taken: [],
-        lost: null,
         leaderProposals: new Map(),
-        refusedCount: 0,
-        truncationCount: 0,
         highWatermark: 0,
       });
       return;

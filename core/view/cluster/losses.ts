@@ -1,256 +1,130 @@
-import { isMissing, valueName } from "../../clients/records.ts";
-import type {
-  AcknowledgedRecord,
-  History,
-  OperationRecord,
-  RequestRecord,
-  UnacknowledgedRecord,
-} from "../../clients/history.ts";
+import type { AcknowledgedRecord, UnacknowledgedRecord } from "../../clients/history.ts";
+import type { ClusterMetadata } from "../../metadata/index.ts";
+import { dropOf } from "../../world/ledger.ts";
+import type { Drop } from "../../world/ledger.ts";
 import type { LossView } from "../model/clients.ts";
 import { LOSSES_MAX } from "../model/world.ts";
-import type { WorldEvent } from "../../world/worldEvent.ts";
-import { lostRecords } from "./lostRecords.ts";
-import { operationsWith } from "./records/attempts.ts";
-import type { RecordReader } from "./recordReader.ts";
 import { nodeName, seconds } from "../narration/richText.ts";
 import type { TopicPartition } from "../narration/richText.ts";
-import type { ProcessSource, ReplicaSource, WorldSource } from "../source.ts";
-import { clientName, partitionName, USER_CLIENT } from "./eventContext.ts";
-import type { EventContext, PartitionContext } from "./eventContext.ts";
-import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
+import { isSameList } from "../reuse.ts";
+import type { WorldSource } from "../source.ts";
+import { clientName, partitionName } from "./eventContext.ts";
+import { Unread, writesOf } from "./records/attempts.ts";
+import { requestOf } from "./requests/lastRequests.ts";
 
 /** How long a record sent with acks=0 may still be in flight. */
 const IN_FLIGHT_US = 2_000_000;
 
-/** The state of a partition's most recent search. */
-interface Search {
-  /** Identifies the leader incarnation whose log was searched. */
-  readonly incarnation: string;
-  readonly refusedCount: number;
-  /** When to search again for records that may have been in flight. */
-  readonly againAtUs: number;
-  readonly atUs: number;
-}
+/** A record that its producer considers written. */
+type WrittenRecord = AcknowledgedRecord | UnacknowledgedRecord;
 
-/** An event after which a partition lacks the records from an offset on. */
-interface Drop {
-  readonly id: number;
-  readonly atUs: number;
-  readonly from: number;
-  /** Set if a former leader accepted the records up to this offset. Otherwise a leader took over. */
-  readonly to?: number;
-  /** Whether a leader is known to have accepted some of them. */
-  readonly isLoss: boolean;
-}
+/** "missed": no leader has appended the record. "open": one may yet do so. */
+type Fate = "kept" | "open" | "forgotten" | "missed" | Drop;
 
-/**
- * Finds lost records. Records can only be lost on a leader change, a leader restart, a truncation or an
- * acks=0 request, so each partition is searched once after each of those.
- */
+/** Lists the records that the producers consider written, but that the ledger has in no log. */
 export class Losses {
-  readonly #records: RecordReader;
-  /** Keyed by partition. */
-  readonly #searches = new Map<string, Search>();
-  readonly #drops = new Map<string, readonly Drop[]>();
-  readonly #lost = new Map<string, LossView>();
+  readonly #acknowledged = new Unread<WrittenRecord>();
+  readonly #unacknowledged = new Unread<WrittenRecord>();
+  #revision = 0;
+  #open: readonly WrittenRecord[] = [];
+  #lost = new Map<WrittenRecord, LossView>();
   #list: readonly LossView[] = [];
 
-  constructor(records: RecordReader) {
-    this.#records = records;
-  }
-
-  /** Dates the losses, which a search may find much later. `context` must not have observed the event yet. */
-  observe({ id, atUs, node, event }: WorldEvent, context: EventContext): void {
-    if (event.kind !== "partitionLeaderChanged" && event.kind !== "produceAnswered") return;
-    const partition = context.partitionOf(event);
-    const lost = partition === undefined ? null : lostRecords(node, event, partition);
-    const drop: Drop | false | null =
-      event.kind === "produceAnswered"
-        ? lost && { id, atUs, from: lost.from, to: lost.to, isLoss: true }
-        : node === event.to && { id, atUs, from: event.logEndOffset, isLoss: lost !== null };
-    if (!drop) return;
-    const name = partitionName(event.topic, event.partition);
-    this.#drops.set(name, [...(this.#drops.get(name) ?? []), drop].slice(-LOSSES_MAX));
-  }
-
-  of(
-    world: WorldSource,
-    metadata: ClusterMetadata,
-    contexts: EventContext["partitions"],
-  ): readonly LossView[] {
-    const before = this.#lost.size;
-    for (const [name, partition] of metadata.partitions) {
-      const context = contexts.get(name);
-      if (context !== undefined) this.#search(world, partition, context);
+  of(world: WorldSource, metadata: ClusterMetadata): readonly LossView[] {
+    const { ledger, history, violation } = world;
+    // An old record's fate changes only with a drop, or with a violation, which halts the run before the drop.
+    const isAll = ledger.revision !== this.#revision || violation !== null;
+    this.#revision = ledger.revision;
+    const candidates = new Set([
+      ...this.#lost.keys(),
+      ...this.#acknowledged.of(history.acknowledged, isAll),
+      ...this.#open,
+      ...this.#unacknowledged.of(history.unacknowledged, isAll),
+    ]);
+    const open: WrittenRecord[] = [];
+    for (const record of candidates) {
+      if ("reason" in record && record.reason !== "acks0") continue;
+      const fate = fateOf(world, record);
+      const isViolated = "offset" in record && record.acks !== 1 && isLostIn(world, record);
+      if (fate === "kept" && !isViolated) this.#lost.delete(record);
+      else if (this.#lost.has(record) || (fate === "forgotten" && !isViolated)) continue;
+      else {
+        const leader = leaderOf(world, metadata, record);
+        if (!isViolated && (fate === "open" || leader === null)) open.push(record);
+        else this.#lost.set(record, lossView(world, record, fate, isViolated ? null : leader));
+      }
     }
-    // A violation halts the run before any leader's log can be searched.
-    for (const record of world.violation === null ? [] : world.history.acknowledged) {
-      if (record.acks !== 1 && isLostIn(world, record))
-        this.#add(world, record, "all", world.violation!.text);
-    }
-    if (this.#lost.size > before) this.#list = [...this.#lost.values()].slice(-LOSSES_MAX);
+    this.#open = open;
+    this.#lost = new Map([...this.#lost].sort(([, a], [, b]) => inOrder(a, b)).slice(-LOSSES_MAX));
+    const list = [...this.#lost.values()];
+    if (!isSameList(list, this.#list)) this.#list = list;
     return this.#list;
-  }
-
-  #search(
-    world: WorldSource,
-    partition: PartitionMetadata,
-    { truncationCount, refusedCount }: PartitionContext,
-  ): void {
-    const { topic, leader, leaderEpoch } = partition;
-    const name = partitionName(topic, partition.partition);
-    const process = world.processes.find(({ node }) => node === leader);
-    const log = logOf(process, name, leaderEpoch);
-    if (process === undefined || log === null) return;
-    const incarnation = `${leader} ${leaderEpoch} ${process.incarnation} ${truncationCount}`;
-    const last = this.#searches.get(name);
-    const refused = refusedCount - (last?.refusedCount ?? 0);
-    const isSame = last?.incarnation === incarnation && refused === 0;
-    const isHere = (one: TopicPartition): boolean =>
-      one.topic === topic && one.partition === partition.partition;
-    const missing = `missing on partition leader ${nodeName(leader)}`;
-    // A former leader can acknowledge records that the current one never gets.
-    const drop = this.#drops.get(name)?.at(-1);
-    const sinceUs = isSame ? last.atUs : -Infinity;
-    const isStale = drop?.to !== undefined && drop.atUs > sinceUs - IN_FLIGHT_US;
-    for (const record of !isSame || isStale ? world.history.acknowledged : []) {
-      if (record.atUs < sinceUs || !isHere(record)) continue;
-      const held = this.#recordAt(log, record.offset);
-      const hasOtherKey = held?.key !== undefined && held.key !== (record.key ?? "");
-      if (!isMissing(record.value, held) && !(record.client === USER_CLIENT && hasOtherKey))
-        continue;
-      const fact = `offset ${record.offset}, acknowledged at ${seconds(record.atUs)}`;
-      this.#add(world, record, record.acks === 1 ? "1" : "all", `${fact}; ${missing}`);
-    }
-    // A record with acks=0 can also be lost on its way, which no event of the partition shows.
-    const { unacknowledged } = world.history;
-    const hasNew = (): boolean =>
-      (unacknowledged.at(-1)?.atUs ?? -1) >= sinceUs &&
-      unacknowledged.some((one) => one.atUs >= sinceUs && isHere(one));
-    const isDue =
-      !isSame || (last.againAtUs === Infinity ? hasNew() : last.againAtUs <= world.nowUs);
-    const againAtUs = isDue
-      ? this.#searchUnacknowledged(world, name, log, isHere, missing, refused)
-      : last.againAtUs;
-    this.#searches.set(name, { incarnation, refusedCount, againAtUs, atUs: world.nowUs });
-  }
-
-  /**
-   * Searches the whole log, because records sent with acks=0 have no known offset. Among the records that may
-   * still be in flight, the first `refusedCount` count as lost. Returns the time at which to check the
-   * remaining records.
-   */
-  #searchUnacknowledged(
-    world: WorldSource,
-    name: string,
-    log: ReplicaSource,
-    isHere: (record: UnacknowledgedRecord) => boolean,
-    missing: string,
-    refusedCount: number,
-  ): number {
-    const { history, nowUs, processes } = world;
-    const sent = history.unacknowledged.filter(
-      (record) => record.reason === "acks0" && isHere(record),
-    );
-    let againAtUs = Infinity;
-    // Deleted records cannot be searched.
-    if (sent.length === 0 || (log.batches[0]?.baseOffset ?? 0) > 0) return againAtUs;
-    const kept = new Set<string>();
-    for (const { bytes } of log.batches) {
-      // Batches that exist only in segment files were committed earlier and are not searched again.
-      if (bytes === null) return againAtUs;
-      for (const { key, value } of this.#records.recordsOf(bytes, true))
-        kept.add(valueName(value)).add(JSON.stringify([key, value]));
-    }
-    let refused = refusedCount;
-    for (const record of sent) {
-      // A running producer's values are unique, but the user's are not.
-      const key = operationOf(history, record)?.record?.key;
-      const content = key === undefined ? record.value : JSON.stringify([key, record.value]);
-      if (kept.has(content) || this.#lost.has(idOf(name, record))) continue;
-      const isDropped = (this.#dropOf(record)?.atUs ?? 0) > record.atUs + IN_FLIGHT_US / 4;
-      // A paused broker may yet forward the record.
-      const to = requestWith(history, record)?.node;
-      const receiver = processes.find(({ node }) => node === to);
-      const settledAtUs = (receiver?.isPaused ? nowUs : record.atUs) + IN_FLIGHT_US;
-      if (!isDropped && settledAtUs >= nowUs && refused-- <= 0)
-        againAtUs = Math.min(againAtUs, Math.max(settledAtUs + 1, nowUs + IN_FLIGHT_US / 4));
-      else
-        this.#add(
-          world,
-          record,
-          "0",
-          `sent at ${seconds(record.atUs)}, unacknowledged; ${missing}`,
-        );
-    }
-    return againAtUs;
-  }
-
-  /** Decodes only one batch, because the page may have a log of hours. */
-  #recordAt(
-    log: ReplicaSource,
-    offset: number,
-  ): { readonly key?: string; readonly value: string | null } | undefined {
-    const batch = log.batches.find(({ lastOffset }) => lastOffset >= offset);
-    // The offset is unknown, or the record has since been deleted or moved to a segment file.
-    if (offset < log.logStartOffset || batch?.bytes === null) return { value: null };
-    const record =
-      batch && this.#records.recordsOf(batch.bytes, true).find((one) => one.offset === offset);
-    return record && { key: record.key, value: valueName(record.value) };
-  }
-
-  /** The event with which a record was lost. One that was sent with acks=0 has no offset, and may have no such event. */
-  #dropOf(record: SentRecord): Drop | undefined {
-    const { atUs, offset } = record;
-    return this.#drops.get(partitionName(record.topic, record.partition))?.find((drop) => {
-      const isInTime =
-        drop.to === undefined ? drop.atUs >= atUs : Math.abs(drop.atUs - atUs) < IN_FLIGHT_US;
-      if (offset === undefined) return isInTime && drop.isLoss;
-      return isInTime && drop.from <= offset && offset <= (drop.to ?? Infinity);
-    });
-  }
-
-  #add(world: WorldSource, record: SentRecord, acks: LossView["acks"], text: string): void {
-    const { client, value, atUs } = record;
-    const partition = partitionName(record.topic, record.partition);
-    const id = idOf(partition, record);
-    if (this.#lost.get(id)?.text === text) return;
-    const drop = this.#dropOf(record);
-    const own = operationOf(world.history, record);
-    const request = own || drop ? undefined : requestWith(world.history, record);
-    const cause = drop ? `event:${drop.id}` : request ? `request:${request.id}` : null;
-    const settledAtUs = Math.min(world.nowUs, atUs + IN_FLIGHT_US);
-    this.#lost.set(id, {
-      id,
-      partition,
-      value,
-      client: clientName(client),
-      acks,
-      atUs,
-      text,
-      ...(own && { key: own.record!.key }),
-      lostAtUs: this.#lost.get(id)?.lostAtUs ?? Math.max(atUs, drop?.atUs ?? settledAtUs),
-      subject: own ? `record:${own.id}` : (cause ?? `partition:${partition}`),
-    });
   }
 }
 
-const operationOf = (history: History, record: SentRecord): OperationRecord | undefined =>
-  record.client === USER_CLIENT
-    ? operationsWith(history, record).findLast(({ endedAtUs }) => endedAtUs === record.atUs)
-    : undefined;
+/** Of the records that were lost together, the acknowledged ones come first. */
+const inOrder = (a: LossView, b: LossView): number =>
+  a.lostAtUs - b.lostAtUs || Number(a.acks === "0") - Number(b.acks === "0") || a.atUs - b.atUs;
 
-/** The request that carried a record, or another that its client ended at the same time. */
-function requestWith({ requests }: History, record: SentRecord): RequestRecord | undefined {
-  const ended = requests.filter(
-    ({ client, endedAtUs, facts }) =>
-      endedAtUs === record.atUs && client === record.client && facts.kind === "produce",
-  );
-  const isOwn = ({ facts }: RequestRecord): boolean =>
-    facts.kind === "produce" &&
-    facts.topic === record.topic &&
-    facts.partition === record.partition;
-  return ended.find(isOwn) ?? ended[0];
+/** A record is lost once no attempt to send it has left a copy in the log. */
+function fateOf({ ledger, history, processes, nowUs }: WorldSource, record: WrittenRecord): Fate {
+  const writes = writesOf(ledger, record);
+  const drops = writes.flatMap(({ batch }) => (batch === null ? [] : [dropOf(batch)]));
+  if (drops.length > 0) return drops.includes(undefined) ? "kept" : drops.at(-1)!;
+  if ("offset" in record || record.atUs <= ledger.forgotten.atUs) return "forgotten";
+  // A paused broker may yet handle the request.
+  const receiver = requestOf(history.requests, record.requests.at(-1)!)?.node ?? 0;
+  const mayArrive = processes[receiver - 1]?.isPaused || nowUs <= record.atUs + IN_FLIGHT_US;
+  return mayArrive && !writes.at(-1)?.isRejected ? "open" : "missed";
+}
+
+/** Null while no leader serves the partition, so that none can be said to lack the record. */
+function leaderOf(
+  { processes }: WorldSource,
+  metadata: ClusterMetadata,
+  { topic, partition }: TopicPartition,
+): number | null {
+  const name = partitionName(topic, partition);
+  const { leader = 0, leaderEpoch } = metadata.partitions.get(name) ?? {};
+  const process = processes[leader - 1];
+  if (process?.state !== "running" || process.broker === null) return null;
+  const { led, raftPartitions } = process.broker;
+  const serves = led.get(name)?.leaderEpoch === leaderEpoch || raftPartitions?.isReadable(name);
+  return serves ? leader : null;
+}
+
+/** `leader` is null if the run's violation reports the loss. */
+function lossView(
+  { history, nowUs, violation }: WorldSource,
+  record: WrittenRecord,
+  fate: Fate,
+  leader: number | null,
+): LossView {
+  const { client, value, atUs, requests, operation } = record;
+  const [partition, request] = [partitionName(record.topic, record.partition), requests.at(-1)];
+  const drop = typeof fate === "string" ? undefined : fate;
+  // A stale leader's append, and not the earlier takeover, shows this loss.
+  const cause = drop && drop.by.id === drop.from.id ? `event:${drop.by.id}` : `request:${request}`;
+  const fact =
+    "offset" in record
+      ? `offset ${record.offset}, acknowledged at ${seconds(atUs)}`
+      : `sent at ${seconds(atUs)}, unacknowledged`;
+  return {
+    id: `${request} ${partition} ${value}`,
+    partition,
+    value,
+    client: clientName(client),
+    acks: "offset" in record ? (record.acks === 1 ? "1" : "all") : "0",
+    atUs,
+    text:
+      leader === null
+        ? violation!.text
+        : `${fact}; missing on partition leader ${nodeName(leader)}`,
+    ...(operation !== undefined && { key: history.operations[operation - 1]!.record!.key }),
+    lostAtUs: Math.max(atUs, drop?.from.atUs ?? Math.min(nowUs, atUs + IN_FLIGHT_US)),
+    subject: operation === undefined ? cause : `record:${operation}`,
+    ...(drop?.isPartial && { hasUnlistedOthers: true }),
+  };
 }
 
 /** Whether the run's violation reports the loss of the acknowledged record at this offset, or of one before it. */
@@ -264,23 +138,4 @@ export function isLostIn(
     violation.partition === partitionName(topic, partition) &&
     offset >= (violation.position ?? Infinity)
   );
-}
-
-type SentRecord = Omit<UnacknowledgedRecord, "reason"> &
-  Partial<Pick<AcknowledgedRecord, "offset">>;
-
-const idOf = (partition: string, { client, value, atUs }: SentRecord): string =>
-  `${clientName(client)} ${partition} ${value} ${atUs}`;
-
-/** Returns null until the leader has taken over, since clients cannot read its log before then. */
-function logOf(
-  process: ProcessSource | undefined,
-  name: string,
-  leaderEpoch: number,
-): ReplicaSource | null {
-  if (process === undefined || process.state !== "running") return null;
-  const { broker } = process;
-  const leads = broker?.led.get(name)?.leaderEpoch === leaderEpoch;
-  const isRaft = broker?.raftPartitions?.isReadable(name) === true;
-  return leads || isRaft ? (broker?.replicas.get(name) ?? null) : null;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { index, nodeId, NO_NODE, offset, term } from "../../base/index.ts";
+import { index, nodeId, NO_NODE, leaderEpoch, offset, term } from "../../base/index.ts";
 import type { DiskWrite, WorldEvent } from "../../sim/index.ts";
 import { segmentFileName } from "../../wal/index.ts";
 import { EventContext } from "../cluster/eventContext.ts";
@@ -77,6 +77,8 @@ test("indexes are correct after a restart and after a truncation", () => {
 test("labels a write as records, a vote or a commit index", () => {
   const observed = new ObservedEvents().at(1, ready(0)).at(1, {
     kind: "recordsAppended",
+    topicId: "",
+    leaderEpoch: leaderEpoch(0),
     topic: "orders",
     partition: 1,
     baseOffset: offset(4),

@@ -99,6 +99,8 @@ export interface LossView {
   readonly lostAtUs: number;
   /** The fact that "Why?" asks about (see `Question.ref`). */
   readonly subject: string;
+  /** Set if older records were lost with it, but are beyond the history that is kept. */
+  readonly hasUnlistedOthers?: true;
 }
 
 /** An acknowledged record that its partition has more than once. */

@@ -3,6 +3,7 @@ import type { VoteRefusal } from "../../broker/event.ts";
 import type { BrokerEvent } from "../../broker/index.ts";
 import type { PartitionChange, PartitionMetadata } from "../../metadata/index.ts";
 import type { SimulationEvent, RequestRecord } from "../../sim/index.ts";
+import { Ledger } from "../../world/ledger.ts";
 import { brokerEventView } from "../narration/events/brokerEventView.ts";
 import { eventView } from "../narration/events/eventView.ts";
 import type { DescribeEvent } from "../narration/events/eventView.ts";
@@ -26,7 +27,8 @@ export const ORDERS_0: PartitionMetadata = {
 
 /** Describes a sequence of events, each in the context of the earlier ones. */
 export class EventDescriber {
-  readonly context = new EventContext(3);
+  readonly #ledger = new Ledger();
+  readonly context = Object.assign(new EventContext(3), { ledger: this.#ledger });
   readonly requests: RequestRecord[] = [];
   #id = 0;
 
@@ -40,6 +42,7 @@ export class EventDescriber {
     atUs = 1_000 * this.#id,
   ): string | null {
     const world = { id: ++this.#id, atUs, node: nodeId(node), event };
+    this.#ledger.happened(world);
     const view = eventView(world, this.context, this.#describeMore);
     this.context.observe(world);
     return view === null

@@ -1,4 +1,4 @@
-import type { CausedEvent, Delivery } from "../../sim/index.ts";
+import { dropOf, holdersOf } from "../../world/ledger.ts";
 import { isLostIn } from "../cluster/losses.ts";
 import {
   nodeList,
@@ -14,6 +14,7 @@ import {
   blamed,
   blamedAll,
   type Finding,
+  forgotten,
   type Reasons,
   shown,
   stated,
@@ -23,7 +24,7 @@ import {
 import { arrow, hasStep, step } from "./diagram.ts";
 import { dataLoss } from "./disk.ts";
 import type { Fault } from "./faults.ts";
-import { isAbout, knownLeader } from "./fetch.ts";
+import { isAbout } from "./fetch.ts";
 import { findPartition, leaderChange } from "./partition.ts";
 import { type Appended, type EventOf, isKind, type Past } from "./past.ts";
 
@@ -32,7 +33,7 @@ export interface Loss {
   readonly appended: Appended;
   /** The replicas that ever had the batch. */
   readonly holders: readonly number[];
-  /** The first of the latest leaders that lack the batch; null if every copy was destroyed before one took over. */
+  /** The first of the latest leaders that lack the batch; null if every copy was destroyed before another took over. */
   readonly takeover: EventOf<"partitionLeaderChanged"> | null;
 }
 
@@ -100,8 +101,9 @@ export function explainLostOffsets(
       ({ event: batch }) => batch.asLeader && isAbout(batch, event) && batch.baseOffset === offset,
     )
     .flatMap((appended) => findLoss(past, appended) ?? [])
-    .findLast(({ holders }) => !isTruncation || holders.includes(node));
+    .findLast((found) => found === "forgotten" || !isTruncation || found.holders.includes(node));
   if (loss === undefined) return untraced(now, title);
+  if (loss === "forgotten") return forgotten(title);
   const what = say`${nodeNoun(loss.appended.node)} appended offset ${offset}.`;
   const why = say`The leader reported that their logs diverge at offset ${offset}.`;
   const [cause, rule] = lossCause(past, loss, `the record at offset ${offset}`);
@@ -123,56 +125,22 @@ export function explainLostOffsets(
   );
 }
 
-/** Follows an appended batch from replica to replica. Returns null unless the batch is lost. */
-export function findLoss(past: Past, appended: Appended): Loss | null {
-  const { baseOffset } = appended.event;
-  /** The time at which each replica got the batch. */
-  const copies = new Map<number, number>();
-  const holders = new Set<number>();
-  /** The turn in which each former holder dropped the batch, whose copy may still be on its way. */
-  const drops = new Map<number, number>();
-  const drop = ({ node, turn }: CausedEvent): void => {
-    if (holders.delete(node)) drops.set(node, turn.id);
-  };
-  const wasHeld = ({ flight: { from }, sentIn }: Delivery): boolean =>
-    holders.has(from.id) ||
-    (sentIn.id >= appended.turn.id && sentIn.id < (drops.get(from.id) ?? 0));
-  const own = knownLeader(past.before(appended), appended.node, appended.event);
-  let epoch = own?.event.leaderEpoch ?? 0;
-  let lost: EventOf<"partitionLeaderChanged"> | null = null;
-  const kinds = [
-    "commandApplied",
-    "recordsAppended",
-    "replicaTruncated",
-    "partitionLeaderChanged",
-  ] as const;
-  for (const one of past.events(...kinds)) {
-    if (one.id <= (own?.id ?? appended.id - 1)) continue;
-    if (isKind(one, "commandApplied") && one.id > appended.id) {
-      const { command, noOpReason } = one.event;
-      // A later topic of the same name has other records.
-      if (
-        command.kind === "deleteTopic" &&
-        command.topic === appended.event.topic &&
-        noOpReason === null
-      )
-        return null;
-    } else if (isKind(one, "recordsAppended") && isAbout(one.event, appended.event)) {
-      const { message } = one.turn;
-      const isCopy = one.event.baseOffset === baseOffset && !!message && wasHeld(message);
-      if (one === appended || (isCopy && !one.event.asLeader)) {
-        holders.add(one.node);
-        copies.set(one.node, one.atUs);
-      } else if (one.event.baseOffset <= baseOffset) drop(one);
-    } else if (isKind(one, "replicaTruncated") && isAbout(one.event, appended.event)) {
-      if (one.event.toOffset <= baseOffset) drop(one);
-    } else if (isKind(one, "partitionLeaderChanged") && isAbout(one.event, appended.event)) {
-      const { to, leaderEpoch, logEndOffset } = one.event;
-      if (one.node !== to || leaderEpoch <= epoch) continue;
-      epoch = leaderEpoch;
-      lost = holders.has(to) && logEndOffset > baseOffset ? null : (lost ?? one);
-    }
-  }
+/** Looks up an appended batch in the ledger. Returns null if it is not lost. */
+export function findLoss(past: Past, appended: Appended): Loss | "forgotten" | null {
+  const [{ ledger }, { baseOffset }, nowId] = [past.world, appended.event, past.lastEventId];
+  const batch = ledger.batchOf(appended.id, appended.event);
+  if (batch === undefined) return "forgotten";
+  // A later topic of the same name has other records.
+  if ((ledger.logOf(appended.event)?.deleted?.id ?? Infinity) <= nowId) return null;
+  /** The time at which each replica last got the batch. */
+  const copies = new Map<number, number>(
+    batch.copies.filter(({ id }) => id <= nowId).map(({ node, atUs }) => [node, atUs]),
+  );
+  const drop = dropOf(batch, nowId);
+  const by = drop && past.event(drop.by.id);
+  if (by === null) return "forgotten";
+  const isTakeover =
+    by && isKind(by, "partitionLeaderChanged") && by.event.leaderEpoch > batch.leaderEpoch;
   const isDestroyed = (node: number): boolean => {
     const sinceUs = copies.get(node) ?? 0;
     const crash = past.first("powerLost", (one) => one.node === node && one.atUs >= sinceUs);
@@ -192,6 +160,7 @@ export function findLoss(past: Past, appended: Appended): Loss | null {
       ...appended.event,
       offset: baseOffset,
     });
-  if (lost === null && !isReported && ![...holders].every(isDestroyed)) return null;
-  return { appended, holders: [...copies.keys()].sort((a, b) => a - b), takeover: lost };
+  if (drop === undefined && !isReported && !holdersOf(batch, nowId).every(isDestroyed)) return null;
+  const holders = [...copies.keys()].sort((a, b) => a - b);
+  return { appended, holders, takeover: isTakeover ? by : null };
 }

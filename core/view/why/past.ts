@@ -116,6 +116,12 @@ export class Past {
     return atUs <= this.atUs && id <= this.#lastTurnId;
   }
 
+  /** The ID of the last event that is kept, or 0. */
+  get lastEventId(): number {
+    const last = this.#index.log.events.findLast(({ turn }) => this.includes(turn));
+    return Math.min(last?.id ?? 0, this.#lastEventId);
+  }
+
   /** The events of these kinds, oldest first. */
   events(...kinds: readonly EventKind[]): readonly CausedEvent[] {
     const isPast = (one: CausedEvent): boolean =>

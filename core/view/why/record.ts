@@ -19,6 +19,7 @@ import {
   answer,
   blamed,
   type Finding,
+  forgotten,
   quoted,
   type Reasons,
   shown,
@@ -451,6 +452,7 @@ export class ProducedRecord implements Handling {
     const appended = this.#own("recordsAppended");
     const loss = appended && findLoss(now, appended);
     if (loss === null) return null;
+    if (loss === "forgotten") return forgotten(`What became of ${this.name}?`);
     const [{ acks }, [cause, more]] = [this.#facts, lossCause(now, loss, this.name)];
     const promise = acks === -1 ? more : withoutFollowers(acks, this.#node);
     return answer(

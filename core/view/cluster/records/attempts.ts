@@ -1,10 +1,12 @@
 import type {
   History,
   OperationRecord,
+  RecordIdentity,
   RequestRecord,
-  UnacknowledgedRecord,
 } from "../../../clients/history.ts";
 import { errorName } from "../../../wire/index.ts";
+import type { Ledger, Write } from "../../../world/ledger.ts";
+import type { TopicPartition } from "../../narration/richText.ts";
 import { requestOf } from "../requests/lastRequests.ts";
 
 /** One operation of the interactive client, and its produce or fetch requests in order. */
@@ -59,16 +61,20 @@ export function errorOf({ outcome }: RequestRecord): string | null {
     : null;
 }
 
-/** The interactive client's operations that had sent this value to this partition by `atUs`. */
-export const operationsWith = (
-  { operations }: History,
-  { client, topic, partition, value, atUs }: Omit<UnacknowledgedRecord, "reason">,
-): OperationRecord[] =>
-  operations.filter(
-    ({ record, ...one }) =>
-      one.client === client &&
-      one.startedAtUs <= atUs &&
-      record?.value === value &&
-      record.topic === topic &&
-      record.partition === partition,
-  );
+/** The results of the attempts to send a record, oldest first. */
+export const writesOf = (
+  ledger: Ledger,
+  record: RecordIdentity & TopicPartition,
+): readonly Write[] => record.requests.flatMap((request) => ledger.writeOf(request, record) ?? []);
+
+/** Reads a list of the history, which grows at its end and may lose its start. */
+export class Unread<Item> {
+  #last: Item | undefined;
+
+  /** The items since the last call, or all of them. */
+  of(items: readonly Item[], isAll = false): readonly Item[] {
+    const from = isAll || this.#last === undefined ? 0 : items.lastIndexOf(this.#last) + 1;
+    this.#last = items.at(-1);
+    return items.slice(from);
+  }
+}

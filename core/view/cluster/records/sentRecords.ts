@@ -70,8 +70,6 @@ function sentRecordView(
       requests.some((one) => one.outcome.kind === "answered" && errorOf(one) === null) && {
         wasAcknowledged: true,
       }),
-    isLost: losses.some(
-      (loss) => loss.partition === partition && loss.value === value && loss.atUs === endedAtUs,
-    ),
+    isLost: losses.some((loss) => loss.subject === `record:${id}` && loss.atUs === endedAtUs),
   };
 }

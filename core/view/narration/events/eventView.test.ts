@@ -24,6 +24,7 @@ import {
 import type { Of } from "../../testing/eventDescriber.ts";
 
 const ORDERS = { topic: "orders", partition: 0 };
+const UNSTORED = { records: null, baseOffset: -1 };
 const EPOCHS = { leaderEpoch: leaderEpoch(0), partitionEpoch: partitionEpoch(0) };
 const powerLost: SimulationEvent = {
   kind: "powerLost",
@@ -366,6 +367,7 @@ describe("narration of requests", () => {
       describer.describe(3, {
         kind: "produceDecided",
         ...ORDERS,
+        ...UNSTORED,
         connection: 1,
         errorCode: 6,
         steps: [
@@ -391,7 +393,7 @@ describe("narration of requests", () => {
     const describer = EventDescriber.running();
     const steps = [{ source: "metadata", leader: nodeId(1) }] as const;
     const decided = { kind: "produceDecided", ...ORDERS, connection: 1, errorCode: 19 } as const;
-    expect(describer.describe(1, { ...decided, steps })).toBe(
+    expect(describer.describe(1, { ...decided, ...UNSTORED, steps })).toBe(
       "1 warn: n1 rejected a record for orders-0. " +
         "It is the partition leader, but too few replicas are in sync, so nothing was written; " +
         "restart one and retry.",
@@ -409,6 +411,8 @@ describe("narration of requests", () => {
     expect(describer.describe(0, { kind: "requestSent", request: 1 })).toBeNull();
     const appended: BrokerEvent = {
       kind: "recordsAppended",
+      topicId: ORDERS_ID,
+      leaderEpoch: leaderEpoch(0),
       ...ORDERS,
       baseOffset: offset(0),
       lastOffset: offset(0),

@@ -3,11 +3,12 @@ import type { BrokerEvent } from "../../../broker/event.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
-import { lostRecords } from "../../cluster/lostRecords.ts";
 import type { RichText } from "../../model/text.ts";
 import { atStart, count, nodeNoun, offsetRange, partitionNoun, say } from "../richText.ts";
 
 type Of<Kind extends BrokerEvent["kind"]> = Extract<BrokerEvent, { kind: Kind }>;
+
+const STRONGEST_FIRST = [-1, 1, 0];
 
 /** Returns null unless the new leader is missing records that a previous leader accepted. */
 export function leaderChanged(
@@ -15,10 +16,13 @@ export function leaderChanged(
   event: Of<"partitionLeaderChanged">,
   context: EventContext,
 ): EventDraft | null {
-  const partition = context.partitionOf(event);
-  const lost = partition === undefined ? null : lostRecords(node, event, partition);
-  if (lost === null) return null;
-  const { from, to, acks, by } = lost;
+  const lost = context.ledger?.lossIn(event)?.batches;
+  if (lost === undefined) return null;
+  const [from, to] = [Math.min(event.logEndOffset, lost[0]!.baseOffset), lost.at(-1)!.lastOffset];
+  const { acks, node: by } = STRONGEST_FIRST.flatMap(
+    (strongest) =>
+      lost.findLast(({ acceptance }) => acceptance?.acks === strongest)?.acceptance ?? [],
+  )[0]!;
   const isOne = from === to;
   const range = atStart({ text: offsetRange(from, to), ref: null });
   return draft(
@@ -41,8 +45,7 @@ export function replicaTruncated(
   context: EventContext,
 ): EventDraft {
   const { toOffset, fromOffset, committedCount } = event;
-  const lost = context.partitionOf(event)?.lost;
-  const isLost = lost?.by === node && lost.from < fromOffset && lost.to >= toOffset;
+  const isLost = context.ledger?.lossIn(event) !== undefined;
   const them = fromOffset - toOffset === 1 ? "it" : "them";
   return draft(
     2,

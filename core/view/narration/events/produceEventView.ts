@@ -3,7 +3,6 @@ import type { BrokerEvent } from "../../../broker/event.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
-import { lostRecords } from "../../cluster/lostRecords.ts";
 import type { RichText } from "../../model/text.ts";
 import { nodeList, nodeNoun, nodeSet, partitionNoun, reportedOnDisk, say } from "../richText.ts";
 import type { TopicPartition } from "../richText.ts";
@@ -51,13 +50,13 @@ export function produceAnswered(
   }
   // The request was forwarded, and the leader's response was already described.
   if (waitedFor === "leader") return null;
-  const partition = context.partitionOf(event);
-  if (partition !== undefined && lostRecords(node, event, partition) !== null) {
+  const loss = context.ledger?.lossIn(event);
+  if (loss !== undefined) {
     return draft(
       2,
       "bad",
       say`${n} accepted offset ${baseOffset} of ${partitionNoun(event)}, which is lost.`,
-      say`${nodeNoun(partition.began.to)} is now the partition leader, but ${n} does not know that.`,
+      say`${nodeNoun(loss.leader)} is now the partition leader, but ${n} does not know that.`,
     );
   }
   if (acks === 0) {

@@ -32,8 +32,10 @@ export function recordHarms(scene: Scene, { isSetup, episodeStartUs }: Step): Re
 /** "Record a", or a number of records and their partition, if they have only one. */
 function recordsOf(all: readonly (LossView | DuplicateView)[]): RichText {
   const { key, partition } = all[0]!;
-  if (all.length === 1 && key !== undefined) return say`${capitalize(recordName(key))} is`;
-  const number = all.length >= LOSSES_MAX ? `At least ${all.length}` : spelled(all.length);
+  const isPartial = all.length >= LOSSES_MAX || all.some((one) => "hasUnlistedOthers" in one);
+  if (all.length === 1 && !isPartial && key !== undefined)
+    return say`${capitalize(recordName(key))} is`;
+  const number = isPartial ? `At least ${all.length}` : spelled(all.length);
   const place = all.every((one) => one.partition === partition)
     ? say` of ${{ text: partition, ref: `partition:${partition}` }}`
     : "";
