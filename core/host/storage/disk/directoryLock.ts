@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
 import { rememberOwner } from "./fileOwner.ts";
 import { tryFlock } from "./flock.ts";
-import { isTouched, keepTouching, tryListen } from "./legacyLock.ts";
+import { isTouched, keepTouching, tryListen } from "./socketLock.ts";
 import { findLockScope, NO_SCOPE } from "./lockScope.ts";
 import type { LockScope } from "./lockScope.ts";
 import { isNoSpace } from "./noSpace.ts";
