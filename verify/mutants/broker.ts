@@ -6,8 +6,8 @@ export const BROKER_MUTANTS: readonly Mutant[] = [
     area: "minIsr",
     hunk: [
       "core/metadata/eligible.ts#withValidEligible",
-      "of.isr.length >= minIsrOf(topic, of)",
-      "of.isr.length > minIsrOf(topic, of)",
+      "partition.isr.length >= minIsrOf(topic, partition)",
+      "partition.isr.length > minIsrOf(topic, partition)",
     ],
     harm: "Two of three replicas leave and one returns. The other stays eligible while records are committed without it.",
   },
@@ -42,8 +42,8 @@ export const BROKER_MUTANTS: readonly Mutant[] = [
     area: "minIsr",
     hunk: [
       "core/broker/controller/elector.ts#cleanSuccessor",
-      "of.eligible?.includes(replica)",
-      "of.isr.includes(replica)",
+      "partition.eligible?.includes(replica)",
+      "partition.isr.includes(replica)",
     ],
     harm: "The last ISR member fails, and the partition stays without a leader although an eligible replica is running.",
   },
