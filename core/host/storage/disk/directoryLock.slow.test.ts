@@ -1,14 +1,14 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
-import { rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { rmSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "vite";
 import { afterEach, beforeAll, beforeEach, describe } from "vitest";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { scaled } from "../../../base/testScale.contract.ts";
 import type { LockRequest, LockResponse } from "../../broker/testing/lockContender.ts";
 import { lockDirectory } from "./directoryLock.ts";
@@ -205,13 +205,10 @@ describe("a lock file", () => {
 describe("Chronik 0.3.0", () => {
   const holder = { pid: 7, host: "elsewhere", namespace: "net:[4026531833]" };
 
-  test("keeps the directory while it touches the lock file", async () => {
+  test("may have left a lock file without a scope, which is replaced", async () => {
     writeLockFile(holder);
-    const timer = setInterval(() => utimesSync(lockFile, new Date(), new Date()), 200);
-    onTestFinished(() => clearInterval(timer));
-    await expect(lock()).rejects.toThrow("is in use by process 7 on elsewhere");
-    clearInterval(timer);
     await lock();
+    expect(JSON.parse(readFileSync(lockFile, "utf8"))).toMatchObject({ pid: process.pid });
   });
 
   test.runIf(process.platform === "linux")("keeps the directory while it listens", async () => {
@@ -221,11 +218,5 @@ describe("Chronik 0.3.0", () => {
     onTestFinished(() => void server.close());
     await once(server, "listening");
     await expect(lock()).rejects.toThrow("is in use by process 7 on elsewhere");
-  });
-
-  test("sees that the holder touches the lock file", async () => {
-    await lock();
-    utimesSync(lockFile, 0, 0);
-    await vi.waitFor(() => expect(statSync(lockFile).mtimeMs).toBeGreaterThan(0), 60_000);
   });
 });

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
 import { rememberOwner } from "./fileOwner.ts";
 import { tryFlock } from "./flock.ts";
-import { isTouched, keepTouching, tryListen } from "./socketLock.ts";
+import { tryListen } from "./socketLock.ts";
 import { findLockScope, NO_SCOPE } from "./lockScope.ts";
 import type { LockScope } from "./lockScope.ts";
 import { isNoSpace } from "./noSpace.ts";
@@ -70,7 +70,6 @@ export async function lockDirectory(folder: string, advice: string): Promise<() 
         );
       }
       const previous = await readHolder(path);
-      if (isLegacy(previous) && (await isTouched(path))) throw await inUse();
       if (!isGone(previous, scope)) {
         throw new DataDirectoryError(
           `The data directory ${folder} may be in use by ${describeHolder(previous)}, ${obstacle}. ` +
@@ -79,15 +78,13 @@ export async function lockDirectory(folder: string, advice: string): Promise<() 
       }
       await rm(path, { force: true });
     }
-    releases.push(() => rm(path, { force: true }).catch(() => {}), keepTouching(path));
+    releases.push(() => rm(path, { force: true }).catch(() => {}));
     return unlock;
   } catch (error) {
     await unlock();
     throw error;
   }
 }
-
-const isLegacy = (holder: Holder | null): boolean => holder !== null && holder.scope === undefined;
 
 /** Whether a process that holds the kernel's lock in `own` knows that the lock file is stale. */
 function isGone(holder: Holder | null, own: LockScope): boolean {
