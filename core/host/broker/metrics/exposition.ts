@@ -1,4 +1,4 @@
-/** The Prometheus text format, version 0.0.4. */
+/** The Prometheus text format, version 0.0.4. It is written here, because prom-client 15.1.3 adds 3.1 MB to an installation. */
 export const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
 export type Labels = Readonly<Record<string, string | number>>;

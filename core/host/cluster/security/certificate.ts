@@ -1,4 +1,7 @@
-/** Issues X.509 certificates (RFC 5280), which Node.js can read but not create. */
+/**
+ * Issues X.509 certificates (RFC 5280), which Node.js can read but not create. The library `@peculiar/x509` 3.2.0 would
+ * take 3.6 MB of disk space in 18 packages, and needs a polyfill that changes the global `Reflect` of the user's tests.
+ */
 import { createHash, generateKeyPairSync, randomBytes, sign, X509Certificate } from "node:crypto";
 import type { KeyPairKeyObjectResult } from "node:crypto";
 import { realTimeMs } from "../realTimers.ts";

@@ -1,3 +1,7 @@
+/**
+ * Calls between threads. The library birpc 4.2.0 cannot pass functions, and it takes its call IDs from `Math.random`, so
+ * concurrent calls hang or get each other's results if a test's setup has mocked that.
+ */
 import { isObject } from "../../arguments.ts";
 
 /** One end of a channel between threads: a `Worker` or a `MessagePort`. */
