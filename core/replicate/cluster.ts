@@ -10,10 +10,8 @@ export const CLUSTER_VERSION = 4;
  * read a `SnapshotProblem`.
  */
 export const DICTIONARY_CLUSTER_VERSION = 4;
-/** From this version on, values are stored in CBOR. */
-export const CBOR_CLUSTER_VERSION = 3;
-/** A cluster has at least this version once it has an ID. Release 0.7.0 counts as 1. */
-export const FIRST_CLUSTER_VERSION = 2;
+/** Every release that may be a peer applies this version, so a leader raises its cluster to it without asking. */
+export const CLUSTER_VERSION_MIN = 3;
 
 export interface Cluster {
   /** Random. The first one in the log counts. */

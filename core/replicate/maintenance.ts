@@ -3,7 +3,7 @@ import { NO_BYTES } from "../base/bytes.ts";
 import { NO_NODE } from "../base/ids.ts";
 import type { NodeId } from "../base/ids.ts";
 import type { RawNode } from "../raft/index.ts";
-import { FIRST_CLUSTER_VERSION } from "./cluster.ts";
+import { CLUSTER_VERSION_MIN } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
 import { COMMAND } from "./codec.ts";
 import type { Peers } from "./peers.ts";
@@ -56,11 +56,11 @@ export function proposeMaintenance(member: Doer): void {
 function nextCluster({ state, config, peers, others }: Doer): Cluster | null {
   if (state.cluster === null) {
     // A new cluster has no previous release to which a stopped founder could return.
-    const versions = others.map((id) => peers.lastVersionOf(id) ?? FIRST_CLUSTER_VERSION);
+    const versions = others.map((id) => peers.lastVersionOf(id) ?? CLUSTER_VERSION_MIN);
     return { id: config.clusterId, version: Math.min(...versions, config.version) };
   }
   const agreed = agreedVersion(others.map((id) => peers.announcementOf(id)));
-  const version = Math.min(agreed ?? FIRST_CLUSTER_VERSION, config.version);
+  const version = Math.min(agreed ?? CLUSTER_VERSION_MIN, config.version);
   return version > state.cluster.version ? { ...state.cluster, version } : null;
 }
 

@@ -4,7 +4,7 @@ import type { Index, Term } from "../base/ids.ts";
 import { asV2, decodeConfChange } from "../raft/index.ts";
 import type { ConfChange, Entry, Snapshot } from "../raft/index.ts";
 import { messageOf, ReplicationError } from "./call.ts";
-import { checkVersion, FIRST_CLUSTER_VERSION } from "./cluster.ts";
+import { checkVersion, CLUSTER_VERSION_MIN } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
 import { explain, STATE } from "./codec.ts";
 import type { Codec } from "./codec.ts";
@@ -71,7 +71,7 @@ export class ReplicatedState {
 
   /** The cluster version, which decides the format of everything that this member writes. */
   get version(): number {
-    return this.cluster?.version ?? FIRST_CLUSTER_VERSION;
+    return Math.max(this.cluster?.version ?? 0, CLUSTER_VERSION_MIN);
   }
 
   /** Applies a normal entry, and reports the result of its request unless that is skipped. */

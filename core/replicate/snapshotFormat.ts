@@ -1,5 +1,5 @@
 import { utf8Decode, utf8Encode } from "../base/utf8.ts";
-import { FIRST_CLUSTER_VERSION, newerRelease } from "./cluster.ts";
+import { CLUSTER_VERSION_MIN, newerRelease } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Codec } from "./codec.ts";
 import { packResult } from "./results.ts";
@@ -7,8 +7,8 @@ import type { SavedRoster } from "./roster.ts";
 import type { Result, Session } from "./sessions.ts";
 
 /**
- * A snapshot is "CHS" and this digit, followed by a serialized `Saved`. Versions 2 and 3 are written in those cluster
- * versions, and differ only in the codec's format. Version 1 also has no cluster, and plain results.
+ * A snapshot is "CHS" and this digit, followed by a serialized `Saved`. From 2 on, the digit is the cluster
+ * version, and only the codec's format depends on it. Version 1 also has no cluster, and plain results.
  */
 const SNAPSHOT_VERSION = 4;
 const MAGIC_BYTES = 4;
@@ -49,7 +49,7 @@ export function decodeSnapshot(data: Uint8Array, codec: Codec): Saved | null {
   if (version > 1) return saved;
   const pack = ([serial, result]: Result): Result => [
     serial,
-    packResult(result, codec, FIRST_CLUSTER_VERSION),
+    packResult(result, codec, CLUSTER_VERSION_MIN),
   ];
   const sessions = saved.sessions.map((it) => ({ ...it, results: it.results.map(pack) }));
   return { ...saved, cluster: null, sessions };

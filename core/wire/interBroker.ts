@@ -1,4 +1,3 @@
-import type { CreateTopicsRequest } from "./apis/createTopics.ts";
 import type { WriteTxnMarkersRequest } from "./apis/transactions/writeTxnMarkers.ts";
 import type { NodeId, Offset } from "../base/ids.ts";
 import type { ErrorCode } from "./errorCode.ts";
@@ -17,9 +16,6 @@ export type Forwarded<Request> = Request & {
   /** The version that the client used, if the response depends on it. */
   readonly apiVersion?: number;
 };
-
-/** `isStrict` is always sent as true, without which a controller of release 0.8.0 applies wider config limits. */
-export type ForwardedCreation = CreateTopicsRequest & { readonly isStrict?: boolean };
 
 /** A coordinator's markers, with the epochs that let the receiver recognize a delayed request. */
 export interface OrderedMarkers extends WriteTxnMarkersRequest {

@@ -20,11 +20,10 @@ import { bundledRelease, importRelease, PREVIOUS_RELEASE as OLD } from "./releas
 import { FOUNDERS, UpgradeBrokers, WAIT } from "./upgradeBrokers.ts";
 import { UpgradeClients } from "./upgradeClients.ts";
 
-/** The oldest release that may join a cluster, and the one before it. */
-const [OLDEST, TOO_OLD] = ["0.8.0", "0.7.0"];
+/** The release before the oldest one that may join a cluster. */
+const TOO_OLD = "0.8.0";
 const PROGRAMS = {
   [TOO_OLD]: await bundledRelease(TOO_OLD),
-  [OLDEST]: await bundledRelease(OLDEST),
   [OLD]: await bundledRelease(OLD),
   [NEW]: await bundled(),
 };
@@ -118,31 +117,7 @@ describe("while clients write and read, three brokers", () => {
     await clients.expectEachRecordOnce();
   });
 
-  test(`are upgraded from ${OLDEST} one at a time, and then reject that release`, async () => {
-    await upgradeAllButOne(OLDEST, 2);
-
-    // This broker is connected when the version rises, but does not hold it back, because it is not a member.
-    brokers.start(4, OLDEST);
-    await expect.poll(() => brokers.logOf(4), WAIT).toContain("add-node");
-    await restart(2, NEW, "SIGTERM");
-    for (const id of FOUNDERS) await expectStatus(id, 3, NEW, NEW, NEW);
-    const tooOld = `n4 runs release ${OLDEST}, which is too old for this cluster's metadata version 3. Upgrade n4 to release ${NEW}.`;
-    await expect.poll(() => brokers.healthz(1), WAIT).toBe(`200 ok\n${tooOld}`);
-    await expect.poll(() => brokers.logOf(4), WAIT).toContain(`n1 rejected this broker. ${tooOld}`);
-    expect(brokers.isRunning(4)).toBe(true);
-    await brokers.stop(4, "SIGKILL");
-
-    await brokers.stop(3, "SIGTERM");
-    await once(brokers.start(3, OLDEST), "close");
-    expect(brokers.logOf(3)).toMatch(/identity\.json has version 3, .* Upgrade the broker\./);
-    await restart(3, NEW, "SIGTERM");
-    await clients.expectEachRecordOnce();
-  });
-
-  test.each([
-    { old: OLDEST, minIsr: 1 },
-    { old: OLD, minIsr: 2 },
-  ])("agree on the topics that controllers of $old and later created", async ({ old, minIsr }) => {
+  test(`agree on the topics that controllers of ${OLD} and later created`, async () => {
     const create = async (topic: string): Promise<void> => {
       const created = await runCommand(brokers.addressOf(1), [
         "topics",
@@ -157,11 +132,11 @@ describe("while clients write and read, three brokers", () => {
       for (const id of FOUNDERS)
         await expect.poll(() => brokers.minIsrOf(id, topic), WAIT).toBe(count);
     };
-    await startAll(old);
+    await startAll(OLD);
     await create("stored");
     await restart(1, NEW, "SIGTERM");
     await restart(2, NEW, "SIGTERM");
-    await restart(3, old, "SIGKILL");
+    await restart(3, OLD, "SIGKILL");
     expect(await brokers.controllerRelease()).toBe(NEW);
     await create("inheriting");
     await expectMinIsr("inheriting", 2);
@@ -169,7 +144,7 @@ describe("while clients write and read, three brokers", () => {
     await expectMinIsr("inheriting", 1);
     await brokers.move("inheriting", [3, 1, 2]);
     await expectMinIsr("inheriting", 2);
-    await expectMinIsr("stored", minIsr);
+    await expectMinIsr("stored", 2);
     await brokers.settle();
     await clients.expectEachRecordOnce();
   });
@@ -178,7 +153,7 @@ describe("while clients write and read, three brokers", () => {
     await startAll(TOO_OLD);
     await brokers.stop(1, "SIGTERM");
     brokers.start(1, NEW);
-    const tooOld = `n2 runs release ${TOO_OLD}, which is too old for a cluster with ${NEW}. Upgrade all brokers to ${OLDEST} first`;
+    const tooOld = `n2 runs release ${TOO_OLD}, which is too old for a cluster with ${NEW}. Upgrade all brokers to ${OLD} first`;
     await expect.poll(() => brokers.healthz(1), WAIT).toContain(tooOld);
     await expect.poll(() => brokers.logOf(2), WAIT).toContain(`n1 rejected this broker. ${tooOld}`);
     expect(brokers.logOf(1).split(`WARN ${tooOld}`)).toHaveLength(2);
@@ -187,6 +162,12 @@ describe("while clients write and read, three brokers", () => {
     for (const id of FOUNDERS) brokers.start(id, NEW);
     await brokers.settle();
     await clients.expectProgress(`all brokers run ${NEW}`);
+    for (const id of FOUNDERS) await expectStatus(id, 3, NEW, NEW, NEW);
+
+    await brokers.stop(3, "SIGTERM");
+    await once(brokers.start(3, TOO_OLD), "close");
+    expect(brokers.logOf(3)).toMatch(/identity\.json has version 3, .* Upgrade the broker\./);
+    await restart(3, NEW, "SIGTERM");
     await clients.expectEachRecordOnce();
   });
 });
@@ -252,55 +233,74 @@ describe("three nodes of replicate()", () => {
       return (JSON.parse(text) as { cluster: { version: number } }).cluster.version;
     });
 
-  test.each([
-    { release: OLD, version: 3 },
-    { release: OLDEST, version: 2 },
-  ])(
-    `go from $release to ${NEW} one at a time, and back until all run it`,
-    async ({ release, version }) => {
+  test(`go from ${OLD} to ${NEW} one at a time, and back until all run it`, async () => {
+    const old = await importRelease<Release>(OLD, "host/replicate.js");
+    await Promise.all(founders.map((address) => start(address, old)));
+    await writeAndRead();
+    await restart(first, member);
+    await nodes.get(first)!.transferLeadership(second, patient);
+    await restart(third, member);
+    await nodes.get(first)!.transferLeadership(first, patient);
+    await restart(second, old);
+    await restart(third, old);
+    await restart(third, member);
+    expect(versions()).toEqual(founders.map(() => 3));
+
+    await restart(second, member);
+    await expect.poll(versions, WAIT).toEqual(founders.map(() => CLUSTER_VERSION));
+    await restart(first, member);
+    await stop(third);
+    await expect(start(third, old)).rejects.toMatchObject({ code: "INCOMPATIBLE_RELEASE" });
+    await start(third, member);
+    await writeAndRead();
+  });
+
+  test(`of ${OLD} and ${NEW} work together on directories of cluster version 2`, async () => {
+    const oldest = await importRelease<Release>(TOO_OLD, "host/replicate.js");
+    const old = await importRelease<Release>(OLD, "host/replicate.js");
+    await Promise.all(founders.map((address) => start(address, oldest)));
+    await writeAndRead();
+    await Promise.all(founders.map(stop));
+    // While the third node is away, a leader of the previous release does not raise the version.
+    await Promise.all([start(first, old), start(second, old)]);
+    await nodes.get(first)!.transferLeadership(first, patient);
+    await stop(second);
+    await start(second, member);
+    await writeAndRead();
+    await nodes.get(first)!.transferLeadership(second, patient);
+    await writeAndRead();
+    await start(third, old);
+    await writeAndRead();
+    await expect.poll(versions, WAIT).toEqual([3, 3, 3]);
+  });
+
+  test.each(["0.7.0", TOO_OLD])(
+    "of %s name the upgrade step in a mixed cluster, and are upgraded together",
+    async (release) => {
       const old = await importRelease<Release>(release, "host/replicate.js");
       await Promise.all(founders.map((address) => start(address, old)));
       await writeAndRead();
-      await restart(first, member);
-      await nodes.get(first)!.transferLeadership(second, patient);
-      await restart(third, member);
-      await nodes.get(first)!.transferLeadership(first, patient);
-      await restart(second, old);
-      await restart(third, old);
-      await restart(third, member);
-      expect(versions()).toEqual(founders.map(() => version));
-
-      await restart(second, member);
-      await expect.poll(versions, WAIT).toEqual(founders.map(() => CLUSTER_VERSION));
-      await restart(first, member);
+      await Promise.all([stop(first), stop(second)]);
+      await start(first, member);
+      for (const address of [first, third]) {
+        const read = nodes.get(address)!.read(() => 0, { timeoutMs: 3_000 });
+        await expect(read).rejects.toThrow(
+          /the other needs 3. .* stop all nodes before you upgrade/,
+        );
+      }
       await stop(third);
-      await expect(start(third, old)).rejects.toMatchObject({ code: "INCOMPATIBLE_RELEASE" });
-      await start(third, member);
+      await Promise.all([start(second, member), start(third, member)]);
       await writeAndRead();
+      const ids = [...nodes.values()].map((node) => node.status().clusterId);
+      expect([...new Set(ids)]).toEqual([expect.any(String)]);
+      await expect.poll(versions, WAIT).toEqual(founders.map(() => CLUSTER_VERSION));
     },
   );
-
-  test("of 0.7.0 name the upgrade step in a mixed cluster, and gain an ID", async () => {
-    const old = await importRelease<Release>("0.7.0", "host/replicate.js");
-    await Promise.all(founders.map((address) => start(address, old)));
-    await writeAndRead();
-    await Promise.all([stop(first), stop(second)]);
-    await start(first, member);
-    for (const address of [first, third]) {
-      const read = nodes.get(address)!.read(() => 0, { timeoutMs: 3_000 });
-      await expect(read).rejects.toThrow(/0\.7\.0 cannot work with later ones. Stop all nodes/);
-    }
-    await stop(third);
-    await Promise.all([start(second, member), start(third, member)]);
-    await writeAndRead();
-    const ids = [...nodes.values()].map((node) => node.status().clusterId);
-    expect([...new Set(ids)]).toEqual([expect.any(String)]);
-  });
 });
 
 test.each([
   { old: "0.6.0", version: 1 },
-  { old: OLDEST, version: 2 },
+  { old: TOO_OLD, version: 2 },
   { old: OLD, version: 3 },
 ])(
   "in version $version, every command has the effect, the hash and the snapshot that it has in $old",

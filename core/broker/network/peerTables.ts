@@ -100,6 +100,7 @@ export const PEER_APIS: Readonly<Record<string, PeerApi>> = {
       produce: forwarded(produce),
       createTopics: {
         ...createTopics,
+        // No broker reads `isStrict`, but the previous release expects its byte.
         request: { fields: { ...createTopics.request.fields, isStrict: bool } },
       },
       createPartitions: forwarded(createPartitions),

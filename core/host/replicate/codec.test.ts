@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inspect } from "node:util";
-import { deserialize, serialize } from "node:v8";
+import { serialize } from "node:v8";
 import { runInNewContext } from "node:vm";
 import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -28,7 +28,7 @@ const shown = (value: unknown): string => inspect(value, ALL);
 const hexOf = (value: unknown, version: number): string =>
   Buffer.from(CODEC.encode(value, COMMAND, version)).toString("hex");
 
-describe.each([2, 3, 4])("in cluster version %i", (version) => {
+describe.each([3, 4])("in cluster version %i", (version) => {
   const copy = (value: unknown): unknown => CODEC.decode(CODEC.encode(value, COMMAND, version));
 
   test("plain data is preserved", () => {
@@ -98,10 +98,9 @@ describe("from cluster version 4 on", () => {
     const all = { ...ALL, showHidden: true };
     assert.deepStrictEqual(copy(value), value);
     expect(inspect(copy(value), all)).toHaveLength(inspect(value, all).length);
-    for (const version of [2, 3])
-      expect(() => CODEC.encode({ a: value }, COMMAND, version)).toThrow(
-        /^command\.a.*, which needs cluster version 4/,
-      );
+    expect(() => CODEC.encode({ a: value }, COMMAND, 3)).toThrow(
+      /^command\.a.*, which needs cluster version 4/,
+    );
   });
 
   test("a value that no version can store is reported as that", () => {
@@ -171,15 +170,55 @@ test.each([
   expect(syntaxProblemOf({ source, flags, unicode: flags === "u" } as RegExp)).not.toBeNull();
 });
 
-test("earlier releases, which use node:v8, exchange values with this one", () => {
-  fc.assert(
-    fc.property(plainValue, (value) => {
-      const read: unknown = deserialize(CODEC.encode(value, COMMAND, 2));
-      // The copy gives each view a buffer of its own, as those releases do.
-      expect(shown(CODEC.decode(CODEC.encode(read, COMMAND, 3)))).toBe(shown(value));
-      expect(shown(CODEC.decode(serialize(value)))).toBe(shown(value));
-    }),
-    { seed: 1, numRuns: scaled(20), examples: [[PLAIN]] },
+describe("V8's format, which was stored up to cluster version 2", () => {
+  test("is read as node:v8 writes it", () => {
+    fc.assert(
+      fc.property(plainValue, (value) => shown(CODEC.decode(serialize(value))) === shown(value)),
+      { seed: 1, numRuns: scaled(40), examples: [[PLAIN]] },
+    );
+  });
+
+  test.each([
+    ["constants", "ff0f41045f305446240004"],
+    [
+      "numbers",
+      "ff0f410b49004e0000000000000080490149304e000000000000e04149ffffffff0f4effffffffffff3fc34e00000000000040434e9a9999999999b93f4e000000000000f87f4e000000000000f0ff24000b",
+    ],
+    [
+      "bigints",
+      "ff0f41045a005a1101000000000000005a1000010000000000005a2100000000000000000100000000000000240004",
+    ],
+    ["strings", "ff0f410422002201fc6308fffeac203dd800de630200d8240004"],
+    ["object", "ff0f6f22013149062201624902220161490422095f5f70726f746f5f5f4908630200dc490a7b05"],
+    ["arrays", "ff0f4103410024000061032201314902400103610122013049022201614904400201240003"],
+    ["collections", "ff0f41023b6f7b0049023a02272201622201612c02240002"],
+    ["date", "ff0f44000000000000f0bf"],
+    ["boxes", "ff0f41056e00000000000000807322016179787a100100000000000000240005"],
+    ["patterns", "ff0f410252220161bf0152220a5b5c707b4c7d2d2d615d8002240002"],
+    ["errors", "ff0f41027273220261742e72556d220161732202617463725473220261742e2e240002"],
+    [
+      "binaries",
+      "ff0f41075c0a01014201025c0901035c01005c0302feff5c080800000000000000405c0c080100000000000000240007",
+    ],
+    [
+      "shared",
+      "ff0f41076f7b005c0a010144000000000000f03f41013b5e04275e042c013a022400015e035e025e01240007",
+    ],
+  ])("is read for the %s that release 0.9.0 wrote, unless they are cut off", (name, hex) => {
+    const bytes = Buffer.from(hex, "hex");
+    expect(hexOf(CODEC.decode(bytes), 3)).toBe(hexOf(PLAIN[name], 3));
+    for (let size = 0; size < bytes.length; size++)
+      expect(() => CODEC.decode(bytes.subarray(0, size))).toThrow(/./);
+  });
+
+  test.each(Object.entries(WRAPPERS))(
+    "is read for the deepest %s, from a deep stack",
+    (_, wrap) => {
+      const bytes = serialize(nested(STATE.depthMax, wrap));
+      const readAt = (frames: number): unknown =>
+        frames === 0 ? CODEC.decode(bytes) : [readAt(frames - 1)];
+      expect(() => readAt(2_000)).not.toThrow();
+    },
   );
 });
 
@@ -198,21 +237,6 @@ test("the stored bytes", () => {
     Object.entries(values)
       .map(([name, value]) => `${name} ${hexOf(value, version)}`)
       .join("\n");
-  expect(lines(2)).toMatchInlineSnapshot(`
-    "constants ff0f41045f305446240004
-    numbers ff0f410b49004e0000000000000080490149304e000000000000e04149ffffffff0f4effffffffffff3fc34e00000000000040434e9a9999999999b93f4e000000000000f87f4e000000000000f0ff24000b
-    bigints ff0f41045a005a1101000000000000005a1000010000000000005a2100000000000000000100000000000000240004
-    strings ff0f410422002201fc6308fffeac203dd800de630200d8240004
-    object ff0f6f22013149062201624902220161490422095f5f70726f746f5f5f4908630200dc490a7b05
-    arrays ff0f4103410024000061032201314902400103610122013049022201614904400201240003
-    collections ff0f41023b6f7b0049023a02272201622201612c02240002
-    date ff0f44000000000000f0bf
-    boxes ff0f41056e00000000000000807322016179787a100100000000000000240005
-    patterns ff0f410252220161bf0152220a5b5c707b4c7d2d2d615d8002240002
-    errors ff0f41027273220261742e72556d220161732202617463725473220261742e2e240002
-    binaries ff0f41075c0a01014201025c0901035c01005c0302feff5c080800000000000000405c0c080100000000000000240007
-    shared ff0f41076f7b005c0a010144000000000000f03f41013b5e04275e042c013a022400015e035e025e01240007"
-  `);
   expect(lines(4)).toBe(lines(3));
   expect(lines(4, PLAIN_FROM_4)).toMatchInlineSnapshot(`
     "dictionary d81b826a44696374696f6e617279a3616201695f5f70726f746f5f5fa16161026b636f6e7374727563746f7203

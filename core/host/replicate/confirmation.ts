@@ -29,7 +29,7 @@ export class Confirmation {
   heard(other: Introduction): void {
     this.#heard.set(other.identity.id, other);
     for (const { id, address } of other.roster?.seats ?? []) this.#addresses.set(id, address);
-    this.#rollCall.heard(other.identity.id, other.marks ?? []);
+    this.#rollCall.heard(other.identity.id, other.marks);
   }
 
   describe(directory: string): string {

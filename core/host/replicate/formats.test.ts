@@ -70,7 +70,7 @@ function emptyState(): ReplicatedState {
 
 function requestOf(kind: Parameters<typeof encodeRequest>[0]["kind"], value: unknown): Uint8Array {
   const numbers = { id: nodeId(1), start: 2, serial: 3, previous: 0, floor: 1 };
-  return encodeRequest({ kind, ...numbers, payload: CODEC.encode(value, COMMAND, 2) });
+  return encodeRequest({ kind, ...numbers, payload: CODEC.encode(value, COMMAND, 3) });
 }
 
 const apply = (state: ReplicatedState, data: Uint8Array): void =>
@@ -80,11 +80,11 @@ test("entry 1", () => {
   const kinds = ["command", "add", "remove", "keep", "upgrade", "release"] as const;
   expect(kinds.map((kind) => requestOf(kind, 0)[4])).toEqual([0, 1, 2, 3, 4, 5]);
   expect(hex(requestOf("command", Buffer.of(1)))).toMatchInlineSnapshot(
-    `"4348523100000000010000000000000002000000000000000300000000000000000000000000000001ff0f5c0a0101"`,
+    `"43485231000000000100000000000000020000000000000003000000000000000000000000000000014101"`,
   );
 });
 
-test("snapshot 2", () => {
+test("snapshot 2 is read, and written again in version 3", () => {
   const data = Buffer.from(
     "Q0hTMv8PbyIHY2x1c3Rlcm8iAmlkIgFDIgd2ZXJzaW9uSQR7AiIGcm9zdGVybyIFc2VhdHNBAW8iAmlkSQIiB2FkZHJlc3MiA2E6MSIEcm9sZSIFdm90ZXIiCWlzTGVhdmluZ0YiBXNpbmNlSQB7BSQAASIGbmV4dElkSQR7AiIIc2Vzc2lvbnNBAW8iAmlkSQIiBXN0YXJ0SQQiBGxhc3RJBiIHcmVzdWx0c0EBQQJJBlwKCf8PQQFJDiQAASQAAiQAAXsEJAABIgVzdGF0ZSIFc3RhdGV7BA==",
     "base64",
@@ -92,10 +92,15 @@ test("snapshot 2", () => {
   const state = emptyState();
   apply(state, requestOf("upgrade", IDENTITY.cluster));
   apply(state, requestOf("command", 0));
-  expect(hex(state.snapshot() as Uint8Array)).toBe(hex(data));
+  const restored = emptyState();
+  restored.restore({ metadata: METADATA, data });
+  expect([restored.cluster, restored.roster.save()]).toEqual([state.cluster, state.roster.save()]);
+  const [[serial, result]] = restored.sessions.get(nodeId(1))!.results as [[number, Uint8Array]];
+  expect([serial, CODEC.decode(result)]).toEqual([3, [7]]);
+  expect(Buffer.from(restored.snapshot() as Uint8Array).toString("latin1", 0, 4)).toBe("CHS3");
 });
 
-test("snapshot 3, which waits for cluster version 3", () => {
+test("snapshot 3", () => {
   const state = emptyState();
   apply(state, requestOf("upgrade", { id: "C", version: 3 }));
   apply(state, requestOf("command", 0));
@@ -174,11 +179,24 @@ test("protocol 2: a snapshot's stream", async () => {
 });
 
 test("the next release is a peer, and its notices are skipped", () => {
-  const next = { version: RELEASE.version + 1, oldestVersion: RELEASE.version };
+  const next = { ...RELEASE, version: RELEASE.version + 1, oldestVersion: RELEASE.version };
   expect(releaseProblem(next)).toBeNull();
   expect(decodePacket(Uint8Array.of(NOTICES.length))).toBeNull();
   expect(releaseProblem({ ...next, oldestVersion: next.version })).toMatch(/one release at a time/);
-  expect(failureIn({ failure: { code: "FAILED" } })?.message).toMatch(/0\.7\.0.*Stop all nodes/);
+});
+
+test.each([
+  ["a refusal of 0.7.0", { failure: { code: "FAILED" } }],
+  ["an introduction of 0.8.0", { version: 2, oldestVersion: 2, clusterVersion: 2, address: "a:1" }],
+])("%s is answered with the upgrade step", (_, response) => {
+  expect(failureIn(response)).toEqual({
+    code: "INCOMPATIBLE_RELEASE",
+    message: expect.stringMatching(/needs 3\. .* stop all nodes/),
+  });
+});
+
+test("release 0.9.0 is a peer", () => {
+  expect(failureIn({ version: 2, oldestVersion: 2, clusterVersion: 3 })).toBeNull();
 });
 
 test("data of a later release stops the node, and is not passed to the migration", () => {

@@ -128,7 +128,7 @@ export class PeerAdmission {
     const { marks } = this.#files;
     const { id, address } = this.identity;
     const roster = this.#roster();
-    const isRightDisk = marks.merge(other.identity.id, other.marks ?? []);
+    const isRightDisk = marks.merge(other.identity.id, other.marks);
     marks.forget((node) => node !== id && roster.isRemoved(node));
     this.#files.saveMarks();
     if (marks.isLost) {

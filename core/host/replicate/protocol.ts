@@ -2,7 +2,7 @@
 import type { NodeId } from "../../base/ids.ts";
 import type { DiskMark } from "../../broker/index.ts";
 import type { Failure } from "../../replicate/call.ts";
-import { CLUSTER_VERSION } from "../../replicate/cluster.ts";
+import { CLUSTER_VERSION, CLUSTER_VERSION_MIN } from "../../replicate/cluster.ts";
 import { NOTICES } from "../../replicate/packet.ts";
 import type { Packet } from "../../replicate/packet.ts";
 import type { SavedRoster } from "../../replicate/roster.ts";
@@ -32,10 +32,9 @@ export interface Introduction extends Release {
   /** Both are empty while its roster is older than its own addition. */
   readonly members: readonly NodeId[];
   readonly voters: readonly NodeId[];
-  /** For a node whose own roster may be outdated. Omitted by release 0.8.0, and while `members` is empty. */
+  /** For a node whose own roster may be outdated. Omitted while `members` is empty. */
   readonly roster?: SavedRoster;
-  /** Release 0.8.0 omits them, and cannot read a `Synced`. */
-  readonly marks?: readonly DiskMark[];
+  readonly marks: readonly DiskMark[];
 }
 
 /** Raises the mark that the sender has reported for its own disk. */
@@ -64,23 +63,24 @@ export const refusal = (code: Failure["code"], message: string): Refusal => ({
   failure: { code, message },
 });
 
-/** Why this node cannot work with one of that release, or null. Release 0.7.0 has version 1, and omits it in a refusal. */
+/** Why this node cannot work with one of that release, or null. The oldest releases omit their versions. */
 export function releaseProblem({
   version = 1,
   oldestVersion = 1,
+  clusterVersion = 1,
 }: Partial<Release>): string | null {
-  if (version >= RELEASE.oldestVersion && oldestVersion <= RELEASE.version) return null;
   const fix =
-    version === 1
-      ? "Release 0.7.0 cannot work with later ones. Stop all nodes, upgrade them, and start them again."
-      : "Upgrade all nodes by one release at a time.";
+    "Upgrade all nodes by one release at a time, or stop all nodes before you upgrade them.";
+  if (clusterVersion < CLUSTER_VERSION_MIN)
+    return `one node supports only cluster version ${clusterVersion}, and the other needs ${CLUSTER_VERSION_MIN}. ${fix}`;
+  if (version >= RELEASE.oldestVersion && oldestVersion <= RELEASE.version) return null;
   return `the two nodes have the protocol versions ${version} and ${RELEASE.version}. ${fix}`;
 }
 
-/** The failure in a response, if it has one. */
+/** The failure in a response, if it has one or comes from an incompatible release. */
 export function failureIn(response: unknown): Failure | null {
-  const { failure, ...release } = Object(response) as Partial<Refusal>;
-  if (failure === undefined) return null;
+  const { failure = null, ...release } = Object(response) as Partial<Refusal>;
+  if (failure === null && release.version === undefined) return null;
   const message = releaseProblem(release);
   return message === null ? failure : { code: "INCOMPATIBLE_RELEASE", message };
 }
@@ -113,7 +113,7 @@ export function decodePacket(payload: Uint8Array): Packet | Synced | MessageDeco
 
 export function isIntroduction(value: unknown): value is Introduction {
   const { address, identity, clusterVersion, members, voters } = Object(value) as Introduction;
-  const { roster = { nextId: 0, seats: [] }, marks = [] } = Object(value) as Introduction;
+  const { roster = { nextId: 0, seats: [] }, marks } = Object(value) as Introduction;
   const isComplete =
     [clusterVersion, roster?.nextId].every(Number.isSafeInteger) &&
     [members, voters, marks, roster.seats].every(Array.isArray) &&

@@ -58,7 +58,7 @@ export class Transport {
   readonly #met = new Map<Socket, Introduction>();
   /** Why the latest handshakes with a member failed, and how many did. */
   readonly #problems = new Map<number, { readonly text: string; readonly count: number }>();
-  /** The last sync that each peer was told of. A peer of release 0.8.0 is not listed. */
+  /** The last sync that each peer was told of. */
   readonly #told = new Map<number, number>();
   /** The peers that have responded, but had not finished their start. */
   readonly #starting = new Set<number>();
@@ -182,8 +182,7 @@ export class Transport {
       this.#starting.delete(peer);
       this.#remember(socket, other);
       // Even an empty log is announced, because a peer notes a node's version at its first packet.
-      if (other.marks === undefined) this.#told.delete(peer);
-      else this.#told.set(peer, -1);
+      this.#told.set(peer, -1);
       const reader = accepted();
       this.#announceSync(peer);
       return reader;
@@ -230,8 +229,7 @@ export class Transport {
     );
     const refuse = (message: string): null => respond(refusal("FAILED", message));
     const mismatch = releaseProblem(hello);
-    // Release 0.7.0 ends a join only at this code, and later ones derive theirs from the versions.
-    if (mismatch !== null) return refuse(mismatch);
+    if (mismatch !== null) return respond(refusal("INCOMPATIBLE_RELEASE", mismatch));
     if (typeof address !== "string" || !isAddress(address)) return refuse("it needs an address.");
     if (!this.#connections.isFrom(address, socket))
       return refuse(`it requires a certificate that is valid for the host of ${address}.`);
@@ -265,7 +263,7 @@ export class Transport {
 
   #packetReader({ identity: from, clusterVersion, marks }: Introduction, socket: Socket): Reader {
     const { id } = from;
-    const mark = marks?.find(({ node }) => node === id);
+    const mark = marks.find(({ node }) => node === id);
     socket.setTimeout(0).on("close", () => {
       if (this.#incoming.get(id) !== socket) return;
       this.#incoming.delete(id);

@@ -90,7 +90,7 @@ export function configureBroker(
     if (topics.length > 0) return afterAll(steps);
     const step = last(current);
     if (step.kind === "waiting" || before[MIN_ISR] === after[MIN_ISR]) return step;
-    // A controller of release 0.8.0 would not update these topics.
+    // The response waits for these topics, so that the client never reads their old minimum.
     const updates = [...current.topics.values()].flatMap((topic) => {
       const update = minIsrUpdate(current, topic, broker);
       return update === null ? [] : alterTopic(current, topic.topic, update)(current);

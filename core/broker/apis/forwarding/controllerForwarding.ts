@@ -49,9 +49,7 @@ export class ControllerForwarding {
           ? (request.partitions ?? [])
           : [];
     const sent =
-      request.api === "createTopics"
-        ? { ...request, isStrict: true }
-        : withSeenTopics(state.metadata, request, named);
+      request.api === "createTopics" ? request : withSeenTopics(state.metadata, request, named);
     const correlationId = out.sendRequest(controller, sent);
     this.#forwarded.set(correlationId, { origin, request: sent, controller, deadlineUs });
     return true;

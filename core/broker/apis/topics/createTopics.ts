@@ -1,6 +1,5 @@
 import { ErrorCode, NO_TOPIC_ID } from "../../../wire/index.ts";
-import type { CreateTopicsResponse } from "../../../wire/index.ts";
-import type { ForwardedCreation } from "../../../wire/interBroker.ts";
+import type { CreateTopicsRequest, CreateTopicsResponse } from "../../../wire/index.ts";
 import type { TopicSpec } from "../../controller/creatableTopic.ts";
 import type { Origin } from "../../outbox.ts";
 import { isInternalTopic } from "../../replicas/internalTopic.ts";
@@ -20,7 +19,7 @@ const NOT_CREATED = {
 export function createTopics(
   { out, topics, config, state }: Pick<ApiContext, "out" | "topics" | "config" | "state">,
   origin: Origin,
-  request: ForwardedCreation,
+  request: CreateTopicsRequest,
 ): void {
   topics.create(request, (results) => {
     // Describing the configs of 2,000 topics one by one would delay the heartbeats.

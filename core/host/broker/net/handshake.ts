@@ -28,10 +28,8 @@ export interface Handshake extends Release {
   readonly clusterId?: string;
   /** The broker id, starting at 1; 0 for an admin client. */
   readonly from: number;
-  /** The broker that the sender means to reach. Omitted by an admin client, and by releases before 0.8.0. */
+  /** The broker that the sender means to reach. Omitted by an admin client. */
   readonly to?: number;
-  /** Without it, a broker of 0.8.0 sends no acknowledgments; see `signsOfLife.ts`. */
-  readonly acknowledge?: true;
   /** This broker's current address, since the other brokers' lists may be outdated. */
   readonly address?: string;
   /** The SCRAM-SHA-256 client-first message, if the sender has a password. A `Proof` follows the response. */
@@ -56,10 +54,8 @@ export interface HandshakeResponse extends Partial<Release> {
    * joining. Also sent to an admin client, the role of a broker that does not know its address yet.
    */
   readonly cluster?: ClusterDescription;
-  /** The responder's broker id. Sent to a broker with `cluster`, except by releases before 0.8.0. */
+  /** The responder's broker id. Sent to a broker with `cluster`. */
   readonly id?: number;
-  /** Without it, a broker of 0.8.0 expects no acknowledgments. */
-  readonly acknowledges?: true;
 }
 
 export interface ClusterDescription extends ClusterIdentity {
@@ -83,7 +79,8 @@ export interface HandshakeReceiver {
 /** Limits how much state a handshake can make a broker keep. */
 const BROKER_ID_MAX = 1_000;
 const RELEASE_LENGTH_MAX = 100;
-const OLDEST_PEER = "0.8.0";
+/** The previous release. All earlier ones announce a lower metadata version, or none. */
+const OLDEST_PEER = { release: "0.9.0", metadataVersion: 3 };
 
 export const CHECK_ADDRESS = "Check --id, the list of brokers and their DNS records.";
 
@@ -123,21 +120,24 @@ function isRelease(value: Partial<Release>): value is Release {
 }
 
 /** The release of a broker that has accepted this one. Only 0.6.0 does so without naming itself. */
-export const releaseIn = (response: Partial<Release>): string =>
-  isRelease(response) ? response.release : "0.6.0";
+export const releaseIn = (response: Partial<Release>): Release =>
+  isRelease(response) ? response : { release: "0.6.0" };
 
-/** Why the broker `peer`, whose release is older than `OLDEST_PEER`, cannot work with this one. */
-export function tooOld(peer: number, release: string): string {
+/** Returns why the broker `peer` is too old to work with this one, or null. */
+export function ageProblem(peer: number, { release, metadataVersion = 1 }: Release): string | null {
+  if (metadataVersion >= OLDEST_PEER.metadataVersion) return null;
   const own = OWN_RELEASE.release;
-  return `n${peer} runs release ${release}, which is too old for a cluster with ${own}. Upgrade all brokers to ${OLDEST_PEER} first, or stop all brokers and start them with ${own}.`;
+  return `n${peer} runs release ${release}, which is too old for a cluster with ${own}. Upgrade all brokers to ${OLDEST_PEER.release} first, or stop all brokers and start them with ${own}.`;
 }
 
 /** Returns why the sender's release cannot work with the receiver, or null if it can. */
 export function incompatibilityOf(
-  { release, format, from, to, metadataVersion: supported = 1 }: Handshake,
+  handshake: Handshake,
   { id, metadataVersion }: HandshakeReceiver,
 ): string | null {
-  if (to === undefined) return tooOld(from, release);
+  const { release, format, from, metadataVersion: supported = 1 } = handshake;
+  const tooOld = ageProblem(from, handshake);
+  if (tooOld !== null) return tooOld;
   if (supported < metadataVersion)
     return `n${from} runs release ${release}, which is too old for this cluster's metadata version ${metadataVersion}. Upgrade n${from} to release ${OWN_RELEASE.release}.`;
   if (format === PEER_FORMAT) return null;

@@ -102,7 +102,7 @@ export class InboundHandshake {
     const refusal = incompatibilityOf(handshake, receiver);
     receiver.introduced(handshake, refusal);
     if (refusal !== null) return { refusal, ...own };
-    return { refusal, ...own, ...OWN_RELEASE, acknowledges: true };
+    return { refusal, ...own, ...OWN_RELEASE };
   }
 
   #trustProblem({ from }: Handshake): string | null {

@@ -265,7 +265,7 @@ test("rejects a client over the connection limit, but still accepts a broker", a
   expect(logged).toEqual([expect.stringContaining("Too many connections")]);
   const broker = await open(PEER_MAGIC, jsonPeerFrame(handshake));
   const [welcome] = (await once(broker, "data")) as [Buffer];
-  const accepted = { refusal: null, cluster, id: 1, acknowledges: true, ...OWN_RELEASE };
+  const accepted = { refusal: null, cluster, id: 1, ...OWN_RELEASE };
   expect(readJsonPeerFrame(welcome)).toEqual(accepted);
 });
 
@@ -314,22 +314,22 @@ const heartbeat = { ...message("MsgHeartbeat", nodeId(1)), from: nodeId(2), term
 const raft = { kind: "raft", group: 0, generation: 0, toGeneration: 0 } as const;
 
 test("rejects a broker that is too old for the cluster's metadata version", async () => {
-  await listen({ metadataVersion: 3 });
-  const old = { ...handshake, release: "0.8.0", metadataVersion: 2 };
+  await listen({ metadataVersion: 4 });
+  const old = { ...handshake, release: "0.9.0", metadataVersion: 3 };
   const response = await allFrom(await open(PEER_MAGIC, jsonPeerFrame(old)));
-  const refusal = `n2 runs release 0.8.0, which is too old for this cluster's metadata version 3. Upgrade n2 to release ${OWN_RELEASE.release}.`;
+  const refusal = `n2 runs release 0.9.0, which is too old for this cluster's metadata version 4. Upgrade n2 to release ${OWN_RELEASE.release}.`;
   expect(readJsonPeerFrame(response)).toEqual({ refusal, cluster, id: 1 });
 });
 
-test("rejects a broker of 0.7.0 with the upgrade step, and reports it to the host", async () => {
+test("rejects a broker of 0.8.0 with the upgrade step, and reports it to the host", async () => {
   const introduced: unknown[] = [];
   await listen({ introduced: ({ release }, rejection) => introduced.push([release, rejection]) });
-  const old = { ...handshakeOf("broker", CLUSTER, 2), release: "0.7.0" };
+  const old = { ...handshake, release: "0.8.0", metadataVersion: 2 };
   const response = await allFrom(await open(PEER_MAGIC, jsonPeerFrame(old)));
   const own = OWN_RELEASE.release;
-  const refusal = `n2 runs release 0.7.0, which is too old for a cluster with ${own}. Upgrade all brokers to 0.8.0 first, or stop all brokers and start them with ${own}.`;
+  const refusal = `n2 runs release 0.8.0, which is too old for a cluster with ${own}. Upgrade all brokers to 0.9.0 first, or stop all brokers and start them with ${own}.`;
   expect(readJsonPeerFrame(response)).toEqual({ refusal, cluster, id: 1 });
-  expect(introduced).toEqual([["0.7.0", refusal]]);
+  expect(introduced).toEqual([["0.8.0", refusal]]);
 });
 
 test("closes a broker's connection after a malformed message", async () => {

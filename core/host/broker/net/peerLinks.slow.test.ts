@@ -173,11 +173,11 @@ test("with TLS, a broker that is down has not rejected anyone, even if its host 
 
 test("add-node says that the new broker is too old, which the log names once", async () => {
   await startAll();
-  const old = { ...handshakeOf("broker", "links", 4), release: "0.7.0" };
+  const old = { ...handshakeOf("broker", "links", 4), release: "0.8.0", metadataVersion: 2 };
   const dialing = setInterval(() => IDS.forEach((id) => dial(id, old)), 100);
   const command = { kind: "addNode", node: nodeId(4), address: direct(4) } as const;
   const response = await sendAdminRequest(IDS.map(direct), command);
   clearInterval(dialing);
-  expect(response?.errorMessage).toMatch(/^n4 runs release 0\.7\.0, which is too old/);
+  expect(response?.errorMessage).toMatch(/^n4 runs release 0\.8\.0, which is too old/);
   expect(linesOf(1, /too old/)).toHaveLength(1);
 });

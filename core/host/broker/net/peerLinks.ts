@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { encodePeerMessageParts } from "../../../broker/index.ts";
 import type { PeerMessage } from "../../../broker/index.ts";
 import { hostAndPort } from "../../net/address.ts";
-import { CHECK_ADDRESS, releaseIn, tooOld } from "./handshake.ts";
+import { ageProblem, CHECK_ADDRESS, releaseIn } from "./handshake.ts";
 import type { ClusterDescription, Handshake } from "./handshake.ts";
 import { wasClosedByPeer } from "../../net/link.ts";
 import type { Outage } from "../../net/link.ts";
@@ -54,14 +54,14 @@ export class PeerLinks extends Links<PeerMessage> {
 
   #connect(peer: number, address: string, accepted: () => void): Socket {
     const host = this.#host;
-    const handshake: Handshake = { ...host.handshake(), to: peer, acknowledge: true };
+    const handshake: Handshake = { ...host.handshake(), to: peer };
     let isAdopted = false;
     const socket = connectToBroker(hostAndPort(address), handshake, host.credentials(), {
       described: (cluster) => (isAdopted = host.described(peer, cluster)),
       accepted: (response) => {
-        const release = releaseIn(response);
-        const rejection = response.id === undefined ? tooOld(peer, release) : null;
-        host.releases.met(peer, "outbound", release, rejection);
+        const other = releaseIn(response);
+        const rejection = ageProblem(peer, other);
+        host.releases.met(peer, "outbound", other.release, rejection);
         if (rejection === null) accepted();
         else socket.destroy();
       },

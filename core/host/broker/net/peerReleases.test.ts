@@ -56,7 +56,7 @@ test("the status lists the release in each broker's latest handshake", () => {
   ]);
 });
 
-test("a broker of 0.7.0 gets no messages, although it accepts the handshake", async () => {
+test("a broker of 0.8.0 gets no messages, although it accepts the handshake", async () => {
   const received = { bytes: 0, closes: 0 };
   const server = createServer((socket: Socket) => {
     socket.on("error", () => {}).on("close", () => received.closes++);
@@ -65,7 +65,7 @@ test("a broker of 0.7.0 gets no messages, although it accepts the handshake", as
     socket.on("data", (chunk: Buffer) => {
       if (isAccepted) received.bytes += chunk.length;
       else if ((isAccepted = chunk.includes("}")))
-        socket.write(jsonPeerFrame({ refusal: null, release: "0.7.0" }));
+        socket.write(jsonPeerFrame({ refusal: null, id: 2, release: "0.8.0", metadataVersion: 2 }));
     });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -83,5 +83,5 @@ test("a broker of 0.7.0 gets no messages, although it accepts the handshake", as
   const isRejectedOrServed = (): boolean => received.closes >= 2 || received.bytes > 0;
   await expect.poll(() => (links.send(2, MESSAGE), isRejectedOrServed())).toBe(true);
   expect(received.bytes).toBe(0);
-  expect(warnings).toEqual([expect.stringMatching(/^n2 runs release 0\.7\.0, which is too old/)]);
+  expect(warnings).toEqual([expect.stringMatching(/^n2 runs release 0\.8\.0, which is too old/)]);
 });

@@ -52,7 +52,7 @@ export const KINDS: ReadonlyMap<string, Kind> = new Map(
 
 export type Fields = Record<string, unknown>;
 
-/** The fields that an error may have in every format, in the order in which every version of V8 reads them. */
+/** The fields that an error may have in every format. */
 export const ERROR_FIELDS: readonly string[] = ["message", "stack", "cause"];
 
 /** The keys of all other fields of an error, which include a name that it inherits from a subclass. */

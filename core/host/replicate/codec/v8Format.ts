@@ -1,10 +1,8 @@
 /**
- * The format of values up to cluster version 2, which is version 15 of V8's. It is implemented here, because that of
+ * Reads the values that were stored up to cluster version 2, in version 15 of V8's format. The reader of
  * `node:v8` changes: Node.js 22 cannot read an error with a cause that Node.js 20 wrote.
  */
 import { Buffer } from "node:buffer";
-import { GatheringWriter } from "../../../base/gatheringWriter.ts";
-import { kindOf } from "./classes.ts";
 import {
   bigintOf,
   binaryOf,
@@ -12,17 +10,13 @@ import {
   ERROR_FIELDS,
   errorOf,
   ERRORS,
-  isDense,
-  magnitudeOf,
   setErrorField,
   setField,
   VIEWS,
 } from "./kinds.ts";
-import type { Fields, Kind } from "./kinds.ts";
 
 /** No CBOR value starts with this byte. */
 const HEADER = 0xff;
-const VERSION = 15;
 /** Each flag's bit is its position. */
 const FLAGS = "gimyusldv";
 /** In the order of `ERRORS`. A plain error has no tag. */
@@ -30,159 +24,7 @@ const ERROR_TAGS = " ERFSTU";
 
 export const isV8Format = (bytes: Uint8Array): boolean => bytes[0] === HEADER;
 
-/** `value` must have passed `checkPlainData`, which returned `shared`. */
-export function writeV8Format(
-  value: unknown,
-  shared: ReadonlySet<object>,
-  prefix?: Uint8Array,
-): Uint8Array {
-  const writer = new Writer(shared);
-  if (prefix !== undefined) writer.out.bytes(prefix);
-  writer.out.u8(HEADER);
-  writer.out.u8(VERSION);
-  writer.value(value);
-  return Buffer.concat(writer.out.parts());
-}
-
 export const readV8Format = (bytes: Uint8Array): unknown => new Reader(bytes).value();
-
-class Writer {
-  readonly out = new GatheringWriter("little");
-  readonly #shared: ReadonlySet<object>;
-  /** Every object has a number, but only a shared one needs it. */
-  readonly #numbers = new Map<object, number>();
-  #objectCount = 0;
-
-  constructor(shared: ReadonlySet<object>) {
-    this.#shared = shared;
-  }
-
-  value(value: unknown): void {
-    if (typeof value === "string") this.#string(value);
-    else if (typeof value === "number") {
-      if (Object.is(value, value | 0)) this.#tag("I", ((value << 1) ^ (value >> 31)) >>> 0);
-      else this.#double("N", value);
-    } else if (typeof value === "boolean") this.#tag(value ? "T" : "F");
-    else if (typeof value === "bigint") this.#bigint("Z", value);
-    else if (value === undefined) this.#tag("_");
-    else if (value === null) this.#tag("0");
-    else if (this.#numbers.has(value)) this.#tag("^", this.#numbers.get(value)!);
-    else this.#object(value);
-  }
-
-  #object(object: object): void {
-    if (this.#shared.has(object)) this.#numbers.set(object, this.#objectCount);
-    this.#objectCount++;
-    const { name, family } = kindOf(object) as Kind;
-    switch (family) {
-      case "Object":
-        this.#tag("o");
-        return this.#tag("{", this.#fields(object, Object.keys(object)));
-      case "Array":
-        return this.#array(object as unknown[]);
-      case "Map":
-        this.#tag(";");
-        (object as Map<unknown, unknown>).forEach(
-          (item, key) => (this.value(key), this.value(item)),
-        );
-        return this.#tag(":", 2 * (object as Map<unknown, unknown>).size);
-      case "Set":
-        this.#tag("'");
-        (object as Set<unknown>).forEach((item) => this.value(item));
-        return this.#tag(",", (object as Set<unknown>).size);
-      case "Date":
-        return this.#double("D", (object as Date).getTime());
-      case "box":
-        return this.#box(object.valueOf());
-      case "RegExp":
-        return this.#pattern(object as RegExp);
-      case "error":
-        return this.#error(name, object as Fields);
-      case "binary": {
-        const bytes = bytesOf(object);
-        if (name === "ArrayBuffer") this.#tag("B", bytes.length);
-        else this.#tag("\\", (VIEWS as readonly string[]).indexOf(name), bytes.length);
-        return this.out.borrow(bytes);
-      }
-    }
-  }
-
-  #array(array: readonly unknown[]): void {
-    if (isDense(array)) {
-      this.#tag("A", array.length);
-      for (let at = 0; at < array.length; at++) this.value(array[at]);
-      this.#tag("$", 0, array.length);
-    } else {
-      this.#tag("a", array.length);
-      this.#tag("@", this.#fields(array, Object.keys(array)), array.length);
-    }
-  }
-
-  #fields(object: object, keys: readonly string[]): number {
-    for (let at = 0; at < keys.length; at++) {
-      this.#string(keys[at]!);
-      this.value((object as Fields)[keys[at]!]);
-    }
-    return keys.length;
-  }
-
-  #box(value: unknown): void {
-    if (typeof value === "boolean") return this.#tag(value ? "y" : "x");
-    if (typeof value === "number") return this.#double("n", value);
-    if (typeof value === "bigint") return this.#bigint("z", value);
-    this.#tag("s");
-    this.value(value);
-  }
-
-  #pattern({ source, flags }: RegExp): void {
-    this.#tag("R");
-    this.#string(source);
-    this.#varint(flags.split("").reduce((bits, flag) => bits | (1 << FLAGS.indexOf(flag)), 0));
-  }
-
-  #error(name: string, error: Fields): void {
-    this.#tag("r");
-    if (name !== "Error") this.#tag(ERROR_TAGS[(ERRORS as readonly string[]).indexOf(name)]!);
-    for (const key of ERROR_FIELDS) {
-      if (!Object.hasOwn(error, key) || (key === "stack" && error[key] === undefined)) continue;
-      this.#tag(key[0]!);
-      this.value(error[key]);
-    }
-    this.#tag(".");
-  }
-
-  #string(text: string): void {
-    const isWide = /[\u0100-\uffff]/.test(text);
-    const bytes = Buffer.from(text, isWide ? "utf16le" : "latin1");
-    this.#tag(isWide ? "c" : '"', bytes.length);
-    this.out.borrow(bytes);
-  }
-
-  #bigint(tag: string, value: bigint): void {
-    const magnitude = magnitudeOf(value).reverse();
-    const digits = Buffer.concat([magnitude], 8 * Math.ceil(magnitude.length / 8));
-    this.#tag(tag, 2 * digits.length + Number(value < 0n));
-    this.out.bytes(digits);
-  }
-
-  #double(tag: string, value: number): void {
-    const bytes = Buffer.allocUnsafe(8);
-    bytes.writeDoubleLE(value);
-    this.#tag(tag);
-    this.out.bytes(bytes);
-  }
-
-  #tag(tag: string, ...numbers: readonly number[]): void {
-    this.out.u8(tag.charCodeAt(0));
-    for (const number of numbers) this.#varint(number);
-  }
-
-  #varint(number: number): void {
-    let rest = number;
-    for (; rest >= 128; rest = Math.floor(rest / 128)) this.out.u8(128 + (rest % 128));
-    this.out.u8(rest);
-  }
-}
 
 const HOLE = Symbol("hole");
 
