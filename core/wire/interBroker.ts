@@ -96,7 +96,7 @@ export interface CopyRecordsRequest {
   readonly tombstonesEnd: Offset;
   /** Changes whenever the leader removes tombstones. */
   readonly removalId: number;
-  /** The leader's log was compacted up to this offset when it read `records`. Absent before release 0.8.0. */
+  /** The leader's log was compacted up to this offset when it read `records`. */
   readonly compactedTo?: Offset;
   /** The origin of the pieces that the member has acknowledged in this term, which it forgets in a restart. */
   readonly acknowledged?: { readonly removalId: number; readonly compactedTo: Offset };
