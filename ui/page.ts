@@ -16,7 +16,7 @@ import type { AcksChoice } from "./controls/form/acks.ts";
 import type { Destination, Route } from "./route.ts";
 import type { LessonIntent, LessonProgress, LessonState } from "./screens/lesson/lesson.ts";
 import type { NoteIntent, NotesState } from "./screens/notes/notes.ts";
-import type { StageMove, StageState } from "./screens/stage/stageState.ts";
+import type { StageMove, StageState } from "./script.ts";
 
 export type LoadFailure = "unreachable" | "new release" | "unknown";
 

@@ -78,7 +78,7 @@ export class App implements PagePort {
       openSeed: (seed) => this.#openSeed(seed),
       openShipped: () => this.#openShipped(),
       lesson: (intent) => {
-        runner.run?.lessonPlayer?.handle(intent);
+        runner.run?.lessonSlides?.handle(intent);
         runner.run?.notebook?.move(intent);
       },
       stage: (move) => runner.remote.press(move),

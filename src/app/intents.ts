@@ -10,7 +10,7 @@ import { isInLab, isOnStage } from "../../ui/route.ts";
 import type { Destination } from "../../ui/route.ts";
 import type { LessonIntent } from "../../ui/screens/lesson/lesson.ts";
 import type { NoteIntent } from "../../ui/screens/notes/notes.ts";
-import type { StageMove } from "../../ui/screens/stage/stageState.ts";
+import type { StageMove } from "../../ui/script.ts";
 import type { Move } from "../navigation/history.ts";
 import type { EditedRequest } from "../navigation/load.ts";
 import type { OpenRequest } from "../share/openRequest.ts";

@@ -8,7 +8,7 @@ import { Prompter } from "../session/prompter.ts";
 import type { Words } from "./lesson.ts";
 import { LESSON_NAMES, loadLesson } from "./lessons.ts";
 import { hasPlaceholder } from "./play/facts.ts";
-import { SPEED_DEFAULT } from "./play/lessonPlayer.ts";
+import { SPEED_DEFAULT } from "./play/lessonSlides.ts";
 import { observerAt } from "./play/rehearsal.ts";
 import { attemptActions, attemptScript, attemptSlowly, menuActions } from "./testing/attempts.ts";
 import { missingEvidence, pageAt } from "./testing/evidence.ts";

@@ -23,8 +23,8 @@ import {
 } from "./lessonLink.ts";
 import { lessonPlace } from "./lessonPlace.ts";
 import { findLesson, loadLesson } from "./lessons.ts";
-import { LessonPlayer } from "./play/lessonPlayer.ts";
-import type { LessonStart } from "./play/lessonPlayer.ts";
+import { LessonSlides } from "./play/lessonSlides.ts";
+import type { LessonStart } from "./play/lessonSlides.ts";
 
 /** The lesson, step and mode that a URL selects. */
 export interface LessonOpening extends LessonStart {
@@ -35,7 +35,7 @@ export interface LessonOpening extends LessonStart {
   readonly origin?: Origin;
   /** An empty run, which the player replaces with the step's run. */
   readonly opening: Opening;
-  readonly Player: typeof LessonPlayer;
+  readonly Slides: typeof LessonSlides;
 }
 
 const FIRST_VISIT_TITLE = "A Raft cluster elects a leader, stores a record and survives a failure.";
@@ -87,7 +87,7 @@ export async function openLesson(address: Address): Promise<Parsed<LessonOpening
       classList.problem ??
       (linked?.ok === false ? linked.problem : view === "lab" ? null : parsePaper(view).problem),
     opening,
-    Player: LessonPlayer,
+    Slides: LessonSlides,
   };
   return { ok: true, value };
 }

@@ -150,8 +150,8 @@ export class Navigator {
     const search = "search" in request ? request.search : null;
     const { lesson } = loaded;
     if (lesson !== undefined && this.#continuesLesson(lesson, entry, move)) {
-      const { id, lessonPlayer } = this.#runner.run!;
-      const isCurrent = entry?.run === id && lessonPlayer?.step === stepName(lesson.position);
+      const { id, lessonSlides } = this.#runner.run!;
+      const isCurrent = entry?.run === id && lessonSlides?.step === stepName(lesson.position);
       return this.#revisit(loaded, search ?? "", move, isCurrent ? undefined : lesson);
     }
     // Another seed, scenario or cluster size in the Lab keeps the edited code.
@@ -177,7 +177,7 @@ export class Navigator {
     if (run?.lesson?.name !== wanted.name || wanted.problem !== null) return false;
     if (entry !== null) return entry.run === run.id;
     const isReturn =
-      !showsRun(this.#store.pending()) && run.lessonPlayer?.step === stepName(wanted.position);
+      !showsRun(this.#store.pending()) && run.lessonSlides?.step === stepName(wanted.position);
     if (move === "replace") return viewKey(wanted) === viewKey(run.lesson);
     const isSameClass = String(wanted.classList) === String(run.lesson.classList);
     return isReturn && isSameClass && this.#store.pending().embed === null;

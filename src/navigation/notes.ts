@@ -5,7 +5,7 @@
 import type { Queries } from "../../ui/controls/search/queries.ts";
 import type { ScrollTops } from "../../ui/route.ts";
 import type { NotesState } from "../../ui/screens/notes/notes.ts";
-import type { Detour } from "../../ui/screens/stage/stageState.ts";
+import type { Detour } from "../../ui/script.ts";
 import type { Answers } from "../lessons/play/lessonState.ts";
 import type { NoteScript } from "../notes/noteScript.ts";
 import { session } from "../../ui/shared/browserStorage.ts";

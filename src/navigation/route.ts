@@ -106,14 +106,14 @@ export function formatRoute(state: PageState, run: OpenRun | null): string | nul
 }
 
 function runAddress(state: PageState, run: OpenRun): string {
-  const { address, opening, lessonPlayer } = run;
+  const { address, opening, lessonSlides } = run;
   const { search, hash } = splitAddress(address);
-  if (lessonPlayer === null) {
+  if (lessonSlides === null) {
     const isNamed = opening.scenario === "" && opening.title !== SHARED_TITLE;
     const needsTitle = isNamed && hash.startsWith("#run=");
     return needsTitle ? withParameter(address, "title", opening.title) : address;
   }
-  const { name, step, hasOwnActions } = lessonPlayer;
+  const { name, step, hasOwnActions } = lessonSlides;
   const { route, selection } = state;
   const isUntouched = step === "1" && route.screen === "lesson" && !hasOwnActions && !selection;
   const query = new URLSearchParams(search);

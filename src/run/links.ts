@@ -99,7 +99,7 @@ export class Links {
     const open = this.#open();
     if (open?.branch == null || open.frame === null) return;
     if (open.live ?? open.edited) return store.change({ isKept: false });
-    if (open.lessonPlayer?.hasOwnActions === false) {
+    if (open.lessonSlides?.hasOwnActions === false) {
       open.addressAtUs = null;
       return record("replace");
     }
@@ -122,8 +122,8 @@ export class Links {
   /** The open lesson's URL with the user's actions and the displayed time, which the address bar may lack. */
   async lessonAddress(): Promise<string> {
     const address = currentAddress();
-    const { branch, frame, lessonPlayer } = this.#open() ?? {};
-    if (!branch || !frame || !lessonPlayer?.hasOwnActions) return address;
+    const { branch, frame, lessonSlides } = this.#open() ?? {};
+    if (!branch || !frame || !lessonSlides?.hasOwnActions) return address;
     const link = await linkTo(this.#shared(branch.run, frame));
     if (link === null) return address;
     const { search } = splitAddress(address);

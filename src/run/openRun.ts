@@ -1,6 +1,6 @@
 import { RELEASE } from "@chronik/core/sim";
 import type { PageState } from "../../ui/page.ts";
-import type { LessonPlayer } from "../lessons/play/lessonPlayer.ts";
+import type { LessonSlides } from "../lessons/play/lessonSlides.ts";
 import type { Loaded } from "../navigation/load.ts";
 import type { BranchFrame, Frame } from "../session/protocol.ts";
 import type { Notebook } from "../notes/notebook.ts";
@@ -9,7 +9,7 @@ import type { Notebook } from "../notes/notebook.ts";
 export interface OpenRun extends Loaded {
   /** History entries name their run by this. */
   readonly id: string;
-  lessonPlayer: LessonPlayer | null;
+  lessonSlides: LessonSlides | null;
   notebook?: Notebook;
   /** Both are null until the worker's first frame. */
   branch: BranchFrame | null;
@@ -34,7 +34,7 @@ export function createOpenRun(id: string, loaded: Loaded): OpenRun {
   };
   const { address, origin, viewAtUs } = opening;
   const addressAtUs = !address.includes("#run=") ? null : origin === undefined ? STALE : viewAtUs;
-  const empty = { lessonPlayer: null, branch: null, frame: null, left: null, reportedSkipCount: 0 };
+  const empty = { lessonSlides: null, branch: null, frame: null, left: null, reportedSkipCount: 0 };
   return { ...loaded, ...empty, id, opening, address, addressAtUs };
 }
 

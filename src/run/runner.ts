@@ -11,7 +11,7 @@ import type { Toast } from "../app/notices.ts";
 import { noteProgress, showTheme } from "../app/settings.ts";
 import type { PageStore } from "../app/store.ts";
 import type { LessonOpening } from "../lessons/openLesson.ts";
-import type { Arrival } from "../lessons/play/lessonPlayer.ts";
+import type { Arrival } from "../lessons/play/lessonSlides.ts";
 import type { Answers } from "../lessons/play/lessonState.ts";
 import type { LiveRunHost } from "../live/liveRun.ts";
 import { openingMachine } from "../machines/opening.ts";
@@ -35,7 +35,7 @@ import type { Notebook } from "../notes/notebook.ts";
 import { openReport } from "./openReport.ts";
 import { createOpenRun } from "./openRun.ts";
 import type { OpenRun } from "./openRun.ts";
-import { Remote } from "./remote.ts";
+import { Remote } from "../script/scriptPlayer.ts";
 import { servePeriods } from "./periods.ts";
 import { Selector } from "./selector.ts";
 
@@ -211,7 +211,7 @@ export class Runner {
   /** Moves the open lesson to the step of a URL. */
   visit({ position, own, opening }: LessonOpening): void {
     if (own !== null) this.#run!.address = opening.address;
-    this.#run!.lessonPlayer?.visit(position, own);
+    this.#run!.lessonSlides?.visit(position, own);
     this.#noteStep("begun");
   }
 
@@ -247,7 +247,7 @@ export class Runner {
     this.#explanations.update();
     this.#messages.update();
     const isLinkBehind = this.links.tick(wallMs);
-    const isLessonWaiting = this.#run?.lessonPlayer?.tick(wallMs) ?? false;
+    const isLessonWaiting = this.#run?.lessonSlides?.tick(wallMs) ?? false;
     const derive = (): void => {
       this.#run?.notebook?.update();
       this.remote.update();
@@ -293,7 +293,7 @@ export class Runner {
     const { store, record } = this.#host;
     const onMoved = (isAutomatic: boolean): void => {
       // An exercise may have been solved in the Lab, which has no plot.
-      if (run.lessonPlayer?.step === "experiment" && isInLab(store.pending()))
+      if (run.lessonSlides?.step === "experiment" && isInLab(store.pending()))
         store.change({ route: { screen: "lesson" } });
       this.#noteStep("begun");
       record(isAutomatic ? "replace" : "push");
@@ -301,7 +301,7 @@ export class Runner {
     const onSolved = (): void => this.#noteStep("done");
     const onAnswered = (answers: Answers): void => storeAnswers(run.id, lesson.name, answers);
     const { playback, player } = this;
-    run.lessonPlayer = new lesson.Player(lesson, by, {
+    run.lessonSlides = new lesson.Slides(lesson, by, {
       store,
       playback,
       player,
@@ -314,7 +314,7 @@ export class Runner {
 
   #noteStep(state: "begun" | "done"): void {
     const { store } = this.#host;
-    const { name, step } = this.#run!.lessonPlayer!;
+    const { name, step } = this.#run!.lessonSlides!;
     store.change(noteProgress(store.pending(), name, state, step));
   }
 
@@ -342,7 +342,7 @@ export class Runner {
     const wasFull = run.frame?.isFull;
     run.frame = frame;
     this.player.frameArrived(frame, world, comparison);
-    run.lessonPlayer?.frameArrived(frame);
+    run.lessonSlides?.frameArrived(frame);
     this.#explanations.frameArrived(frame);
     this.#messages.frameArrived(frame);
     const state = this.#workerState();

@@ -5,7 +5,7 @@ import { pick, splitChance, weighted } from "../../core/base/chance.ts";
 import type { Chance } from "../../core/base/chance.ts";
 import type { PageState } from "../../ui/page.ts";
 import type { Lesson } from "../lessons/lesson.ts";
-import { SPEED_DEFAULT } from "../lessons/play/lessonPlayer.ts";
+import { SPEED_DEFAULT } from "../lessons/play/lessonSlides.ts";
 import { Referee, UNTRIED } from "../lessons/play/referee.ts";
 import type { Attempt } from "../lessons/play/referee.ts";
 import type { RunPoint } from "../lessons/play/rehearsal.ts";

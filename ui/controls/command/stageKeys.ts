@@ -1,7 +1,7 @@
 import type { PageState } from "../../page.ts";
 import { isOnStage } from "../../route.ts";
 import { scriptOf } from "../../screens/notes/notes.ts";
-import type { StageMove } from "../../screens/stage/stageState.ts";
+import type { StageMove } from "../../script.ts";
 import { withoutKey } from "./command.ts";
 import type { Command } from "./command.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import type { ActionBody } from "@chronik/core/sim";
 import { isOnStage } from "../../ui/route.ts";
-import type { StageMove } from "../../ui/screens/stage/stageState.ts";
+import type { StageMove } from "../../ui/script.ts";
 import chapterLink from "../../verify/compat/0.6.0/chapter.txt?raw";
 import exerciseLink from "../../verify/compat/0.7.0/exercise.txt?raw";
 import { findRunText, parseRunText } from "../share/link.ts";

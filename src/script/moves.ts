@@ -8,9 +8,9 @@ import { LECTURES, plannedLessons, planOf } from "../../ui/screens/learn/classPl
 import { lessonAddress } from "../../ui/screens/learn/lessonAddress.ts";
 import type { LessonIntent, LessonState } from "../../ui/screens/lesson/lesson.ts";
 import type { NotesState } from "../../ui/screens/notes/notes.ts";
-import type { Detour, StageMove, StageState } from "../../ui/screens/stage/stageState.ts";
+import type { Detour, StageMove, StageState } from "../../ui/script.ts";
 import type { Command } from "../session/protocol.ts";
-import type { OpenRun } from "./openRun.ts";
+import type { OpenRun } from "../run/openRun.ts";
 
 export interface Staged {
   readonly run: OpenRun;

@@ -26,7 +26,7 @@ const EARLIER_S = 8;
 /** A press that comes this soon after a new step, or after another such press, was meant for the previous step. */
 const SETTLE_MS = 1_000;
 
-interface LessonPlayerParts {
+interface LessonSlidesParts {
   readonly store: PageStore;
   readonly playback: Actor<typeof playbackMachine>;
   readonly player: Pick<Player, "jump" | "send" | "stopAt" | "isInMotion" | "isStoppedSinceAction">;
@@ -56,9 +56,9 @@ interface AwaitedCue {
 let lastTicket = 0;
 
 /** Plays one lesson: it asks the worker for each step's cue, and controls playback. */
-export class LessonPlayer {
+export class LessonSlides {
   readonly #placed: PlacedLesson;
-  readonly #parts: LessonPlayerParts;
+  readonly #parts: LessonSlidesParts;
   #progress: Progress;
   /** The previous step stays on screen, with its scene and its URL, until this cue arrives. */
   #awaited: AwaitedCue | null = null;
@@ -69,7 +69,7 @@ export class LessonPlayer {
   /** Null restarts the wait in the next frame. */
   #settlesAtMs: number | null = null;
 
-  constructor(placed: LessonStart, by: Arrival, parts: LessonPlayerParts) {
+  constructor(placed: LessonStart, by: Arrival, parts: LessonSlidesParts) {
     const { position, answers, own } = placed;
     this.#placed = placed;
     this.#parts = parts;

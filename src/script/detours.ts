@@ -1,4 +1,4 @@
-import type { Detour } from "../../ui/screens/stage/stageState.ts";
+import type { Detour } from "../../ui/script.ts";
 import { readNote, storeNote } from "../navigation/notes.ts";
 
 export const NO_DETOUR: Detour = {

@@ -2,14 +2,14 @@ import { isEqual } from "@chronik/core/base";
 import type { Intent } from "../../ui/page.ts";
 import { isOnStage } from "../../ui/route.ts";
 import { scriptOf } from "../../ui/screens/notes/notes.ts";
-import type { StageMove } from "../../ui/screens/stage/stageState.ts";
+import type { StageMove } from "../../ui/script.ts";
 import type { PageStore } from "../app/store.ts";
 import type { Player } from "../playback/player.ts";
 import type { Command } from "../session/protocol.ts";
 import { Detours, NO_DETOUR } from "./detours.ts";
-import type { OpenRun } from "./openRun.ts";
-import { deriveStageState, isFree, targetOf } from "./stageState.ts";
-import type { Staged } from "./stageState.ts";
+import type { OpenRun } from "../run/openRun.ts";
+import { deriveStageState, isFree, targetOf } from "./moves.ts";
+import type { Staged } from "./moves.ts";
 
 interface RemoteParts {
   readonly store: PageStore;
