@@ -16,7 +16,7 @@ import type { AcksChoice } from "./controls/form/acks.ts";
 import type { Destination, Route } from "./route.ts";
 import type { LessonIntent, LessonProgress, LessonState } from "./screens/lesson/lesson.ts";
 import type { NoteIntent, NotesState } from "./screens/notes/notes.ts";
-import type { StageMove, StageState } from "./script.ts";
+import type { ScriptState, StageMove, StageState } from "./script.ts";
 
 export type LoadFailure = "unreachable" | "new release" | "unknown";
 
@@ -74,6 +74,8 @@ export interface PageState {
   readonly comparison: ComparisonState | null;
   /** The open lesson, or null. */
   readonly lesson: LessonState | null;
+  /** Null if the run has neither a lesson nor notes. */
+  readonly script?: ScriptState | null;
   /** Null outside the stage, and until its run has opened. */
   readonly stage?: StageState | null;
   /** The client report for a test's run; "playing" while it is being computed, null for other runs. */

@@ -77,11 +77,8 @@ export class App implements PagePort {
       open: (request) => this.#navigator.open(request, "push"),
       openSeed: (seed) => this.#openSeed(seed),
       openShipped: () => this.#openShipped(),
-      lesson: (intent) => {
-        runner.run?.lessonSlides?.handle(intent);
-        runner.run?.notebook?.move(intent);
-      },
-      stage: (move) => runner.remote.press(move),
+      lesson: (intent) => runner.scripts.handle(intent),
+      stage: (move) => runner.scripts.press(move),
       select: (wanted, move) => selector.select(wanted, move),
       follow: (partition) => selector.follow(partition),
       share: (what) => void links.share(what),

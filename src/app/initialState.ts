@@ -60,6 +60,7 @@ export function runState(loaded: Loaded | null): Required<Omit<PageState, Lastin
     },
     branch: { name: "A", others: [], bands: [], marks: [], recordsAtUs: [] },
     notes: null,
+    script: null,
     selection: null,
     selectionsBelow: [],
     explanation: null,

@@ -3,6 +3,7 @@ import type { ProblemState } from "../../ui/page.ts";
 import { isInLab, isOnStage, showsRun } from "../../ui/route.ts";
 import type { Destination, Route } from "../../ui/route.ts";
 import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
+import { hasTag } from "../../ui/script.ts";
 import { readHome, showTheme, storeHome } from "../app/settings.ts";
 import type { PageStore } from "../app/store.ts";
 import { parseClassList, stepName } from "../lessons/lessonLink.ts";
@@ -132,7 +133,7 @@ export class Navigator {
     storeHome("lab");
     const { usableRun: run } = this.#runner;
     const { lesson, route } = state;
-    const isOwn = lesson?.phase === "exercise" || lesson?.phase === "offScript";
+    const isOwn = hasTag(state, "exercise") || hasTag(state, "offScript");
     const staysBehind =
       (lesson?.name === FIRST_VISIT.name && !isOwn) ||
       lesson?.phase === "experiment" ||

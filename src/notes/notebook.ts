@@ -1,7 +1,10 @@
 import { isEqual } from "@chronik/core/base";
+import { isOnStage } from "../../ui/route.ts";
 import type { LessonIntent } from "../../ui/screens/lesson/lesson.ts";
 import type { Note, NoteIntent, NotesState } from "../../ui/screens/notes/notes.ts";
+import type { ScriptTag } from "../../ui/script.ts";
 import { readNote, storeNote } from "../navigation/notes.ts";
+import type { Slide, Slides } from "../script/slides.ts";
 import { rejectLink } from "../share/link.ts";
 import { defaultGroup } from "../share/openRequest.ts";
 import type { Opening } from "../share/openRequest.ts";
@@ -24,8 +27,19 @@ export function openNotebook({ caption, notes = [], viewAtUs, run }: Opening): P
   return { ok: true, value: new Notebook(script) };
 }
 
-/** Points the Lab's player at a run's notes. It stays with a run that is closed. */
-export class Notebook {
+const TAGS: Readonly<Record<NotesState["phase"], readonly ScriptTag[]>> = {
+  shown: ["shown"],
+  playing: ["playing"],
+  away: [],
+  offScript: ["offScript"],
+};
+
+/**
+ * A run's notes as slides, which it reaches by seeking. A place is a note's index, or one more for the answer to the
+ * last note's question. The notebook stays with a run that is closed.
+ */
+export class Notebook implements Slides<number> {
+  readonly marksActions = false;
   readonly editor: NoteEditor;
   #parts!: NoteParts;
   #isClosed = false;
@@ -91,54 +105,28 @@ export class Notebook {
     this.#publish();
   }
 
-  move(intent: LessonIntent): void {
-    if (intent.kind === "choose") this.#chosen = { ...this.#chosen, [this.#at]: intent.answer };
-    else if (intent.kind === "continue") this.#forward();
-    else if (intent.kind === "back") this.#back();
-    else if (intent.kind === "retry") this.#jumpTo(this.#at);
-    this.#show();
+  get current(): Slide<number> | null {
+    const { run, store } = this.#parts;
+    const count = this.#notes.length;
+    // A caption does not take the stage's keys.
+    if (count === 0 || (this.#isCaption && isOnStage(store.pending()))) return null;
+    const phase = this.#phase();
+    const isBeforeFirst = phase !== "offScript" && this.#nowUs() < this.#notes[0]!.atUs;
+    const place = isBeforeFirst ? -1 : this.#isRevealed ? count : this.#at;
+    const asks = phase === "shown" && this.#notes[place]?.answers !== undefined;
+    const forward = phase === "playing" ? "Skip ahead" : "Forward";
+    const label = place + 1 < count ? forward : asks ? "Show the answer" : null;
+    return {
+      id: run.id,
+      tags: asks ? [...TAGS[phase], "question"] : TAGS[phase],
+      position: { at: this.#at, count },
+      place: isBeforeFirst ? null : this.#at,
+      next: label === null ? null : { label, place: place + 1 },
+      previous: place > 0 ? { place: place - 1 } : null,
+    };
   }
 
-  edit(intent: NoteIntent): void {
-    this.#isClosed = intent.kind === "close";
-    if (intent.kind === "open") this.#jumpTo(intent.index);
-    else this.editor.handle(intent, this.#at);
-    this.#show();
-  }
-
-  #scriptChanged(index: number, goes: boolean): void {
-    this.#stop();
-    this.#steps = [];
-    this.#chosen = {};
-    this.#isClosed = false;
-    this.#at = Math.max(0, Math.min(index < 0 ? this.#at : index, this.#notes.length - 1));
-    if (goes && index >= 0) this.#jumpTo(index);
-  }
-
-  #forward(): void {
-    const { playback, player, selector, store } = this.#parts;
-    const next = this.#next();
-    if (this.#target !== null) return this.#jumpTo(this.#target);
-    if (next === null) this.#isRevealed ||= this.#notes[this.#at]?.answers !== undefined;
-    if (next === null) return;
-    const { atUs, select } = this.#notes[next]!;
-    if (atUs === this.#nowUs()) return this.#jumpTo(next);
-    const { selection } = store.pending();
-    if (selection !== null && formatSelection(selection) !== select)
-      selector.select(null, "replace");
-    this.#leave();
-    this.#target = next;
-    player.stopAt(atUs);
-    playback.send({ type: "play" });
-  }
-
-  #back(): void {
-    if (!this.#canGoBack()) return;
-    if (this.#isRevealed && this.#phase() === "shown") this.#isRevealed = false;
-    else this.#jumpTo(this.#phase() === "shown" ? this.#at - 1 : this.#at);
-  }
-
-  #jumpTo(index: number): void {
+  show(index: number): void {
     const { run, playback, player } = this.#parts;
     const { atUs } = this.#notes[index]!;
     this.#leave();
@@ -151,6 +139,48 @@ export class Notebook {
       const spanUs = atUs - run.frame!.nowUs;
       if (spanUs > 0 && !run.frame!.inPast) player.jump({ kind: "runFor", spanUs });
     });
+    this.#publish();
+  }
+
+  play(index: number): void {
+    const { playback, player, selector, store } = this.#parts;
+    const note = this.#notes[index];
+    if (this.editor.isOffScript) {
+      this.show(this.#at);
+      this.#steps.push(() => this.play(index));
+    } else if (note === undefined) this.#isRevealed = true;
+    else if (note.atUs === this.#nowUs()) this.show(index);
+    else {
+      const { selection } = store.pending();
+      if (selection !== null && formatSelection(selection) !== note.select)
+        selector.select(null, "replace");
+      this.#leave();
+      this.#target = index;
+      player.stopAt(note.atUs);
+      playback.send({ type: "play" });
+    }
+    this.#publish();
+  }
+
+  handle(intent: LessonIntent): void {
+    if (intent.kind === "choose") this.#chosen = { ...this.#chosen, [this.#at]: intent.answer };
+    this.#flush();
+  }
+
+  edit(intent: NoteIntent): void {
+    this.#isClosed = intent.kind === "close";
+    if (intent.kind === "open") this.show(intent.index);
+    else this.editor.handle(intent, this.#at);
+    this.#flush();
+  }
+
+  #scriptChanged(index: number, goes: boolean): void {
+    this.#stop();
+    this.#steps = [];
+    this.#chosen = {};
+    this.#isClosed = false;
+    this.#at = Math.max(0, Math.min(index < 0 ? this.#at : index, this.#notes.length - 1));
+    if (goes && index >= 0) this.show(index);
   }
 
   #leave(): void {
@@ -202,29 +232,8 @@ export class Notebook {
     return this.#notes[this.#at]?.atUs === this.#nowUs() ? "shown" : "away";
   }
 
-  #isBeforeFirst(): boolean {
-    return this.#nowUs() < (this.#notes[0]?.atUs ?? Infinity);
-  }
-
-  #next(): number | null {
-    const next = this.#isBeforeFirst() ? 0 : this.#at + 1;
-    return next < this.#notes.length ? next : null;
-  }
-
-  #canGoBack(): boolean {
-    if (this.#phase() === "shown") return this.#at > 0 || this.#isRevealed;
-    return this.editor.isOffScript || !this.#isBeforeFirst();
-  }
-
-  #forwardLabel(): string | null {
-    if (this.#target !== null) return "Skip ahead";
-    if (this.#next() !== null) return "Forward";
-    const isAsking = this.#phase() === "shown" && this.#notes[this.#at]?.answers !== undefined;
-    return isAsking && !this.#isRevealed ? "Show the answer" : null;
-  }
-
   /** A controlled input loses its caret unless it is updated synchronously. */
-  #show(): void {
+  #flush(): void {
     this.update();
     this.#parts.store.flush();
   }
@@ -241,8 +250,6 @@ export class Notebook {
       actions: listedActions,
       chosen: this.#chosen,
       isRevealed: this.#isRevealed,
-      forwardLabel: this.#forwardLabel(),
-      canGoBack: this.#canGoBack(),
       isCaption: script.isCaption,
       isClosed: this.#isClosed,
       draft,

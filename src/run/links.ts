@@ -3,6 +3,7 @@ import type { Run } from "@chronik/core/sim";
 import { RELEASE } from "@chronik/core/sim";
 import type { ShareKind } from "../../ui/page.ts";
 import { isOnStage } from "../../ui/route.ts";
+import { hasTag } from "../../ui/script.ts";
 import { toast } from "../app/notices.ts";
 import type { Toast } from "../app/notices.ts";
 import type { PageStore } from "../app/store.ts";
@@ -144,7 +145,12 @@ export class Links {
     const { branch, frame, edited, notebook } = this.#open() ?? {};
     if (what === "link" && route.screen === "index")
       return showToast(await shareAddress(currentAddress()));
-    if (what === "link" && route.screen === "lesson" && lesson && lesson.phase !== "offScript")
+    if (
+      what === "link" &&
+      route.screen === "lesson" &&
+      lesson &&
+      !hasTag(store.pending(), "offScript")
+    )
       return showToast(await shareAddress(lesson.address));
     if (edited !== undefined) return showToast(EDITED_TOAST);
     if (what === "perfetto" || what === "shiviz")

@@ -2,6 +2,7 @@ import { RELEASE } from "@chronik/core/sim";
 import type { PageState } from "../../ui/page.ts";
 import type { LessonSlides } from "../lessons/play/lessonSlides.ts";
 import type { Loaded } from "../navigation/load.ts";
+import type { Slides } from "../script/slides.ts";
 import type { BranchFrame, Frame } from "../session/protocol.ts";
 import type { Notebook } from "../notes/notebook.ts";
 
@@ -11,6 +12,8 @@ export interface OpenRun extends Loaded {
   readonly id: string;
   lessonSlides: LessonSlides | null;
   notebook?: Notebook;
+  /** Whichever of the two the run has. */
+  slides?: Slides;
   /** Both are null until the worker's first frame. */
   branch: BranchFrame | null;
   frame: Frame | null;

@@ -35,7 +35,7 @@ import type { Notebook } from "../notes/notebook.ts";
 import { openReport } from "./openReport.ts";
 import { createOpenRun } from "./openRun.ts";
 import type { OpenRun } from "./openRun.ts";
-import { Remote } from "../script/scriptPlayer.ts";
+import { ScriptPlayer } from "../script/scriptPlayer.ts";
 import { servePeriods } from "./periods.ts";
 import { Selector } from "./selector.ts";
 
@@ -76,7 +76,7 @@ export class Runner {
   readonly liveHost: LiveRunHost;
   /** The panels do not repeat this request when the worker is replaced. */
   lookedAt: Partial<LookedAt> = {};
-  readonly remote: Remote;
+  readonly scripts: ScriptPlayer;
   readonly #host: RunnerHost;
   readonly #explanations: Explanations;
   readonly #messages: Messages;
@@ -93,7 +93,7 @@ export class Runner {
     const port = (): SessionPort => this.#live ?? this.#port;
     const isIdle = (): boolean => port().idle();
     const beforeAction = (): void => {
-      this.remote.beforeAction();
+      this.scripts.beforeAction();
       this.#run?.notebook?.editor.beforeAction();
     };
     const player = new Player({ port, store, frames, playback, beforeAction });
@@ -101,7 +101,7 @@ export class Runner {
     this.#port = this.#openPort(host.createWorker());
     this.selector = new Selector(store, player, record);
     this.links = new Links(host, player, () => this.#run);
-    this.remote = this.#createRemote(isIdle);
+    this.scripts = this.#createScriptPlayer(isIdle);
     this.#messages = new Messages(store, player, isIdle);
     this.#explanations = new Explanations(store, player, { isIdle, isLive: () => !!this.#live });
     servePeriods(store);
@@ -184,6 +184,7 @@ export class Runner {
     live?.start();
     if (lesson !== undefined) this.#startLesson(run, lesson, by);
     if (run.earlier !== undefined) this.#restore(run.earlier);
+    this.scripts.update();
     if (readNote("notebook", id)?.draft ?? readNote("versions", id)) void this.editNotes(null);
     if (edited === undefined && store.pending().report === null)
       void openReport(
@@ -239,6 +240,7 @@ export class Runner {
     const { store, showToast } = this.#host;
     const { player, playback, selector, links } = this;
     const parts = { run, store, player, playback, selector, links, showToast };
+    if (run.notebook !== undefined) run.slides = run.notebook;
     return run.notebook?.attach(parts, starts);
   }
 
@@ -250,7 +252,7 @@ export class Runner {
     const isLessonWaiting = this.#run?.lessonSlides?.tick(wallMs) ?? false;
     const derive = (): void => {
       this.#run?.notebook?.update();
-      this.remote.update();
+      this.scripts.update();
     };
     return this.player.tick(wallMs, derive) || isLessonWaiting || isLinkBehind;
   }
@@ -276,7 +278,7 @@ export class Runner {
     if (comparison !== null) this.player.compare(comparison.name);
   }
 
-  #createRemote(isIdle: () => boolean): Remote {
+  #createScriptPlayer(isIdle: () => boolean): ScriptPlayer {
     const { store, dispatch } = this.#host;
     const jump = (command: Command, moves: boolean): void => {
       if (store.pending().selection !== null) this.selector.select(null, "replace");
@@ -286,7 +288,15 @@ export class Runner {
     };
     const { player, links } = this;
     const address = (): Promise<string> => links.lessonAddress();
-    return new Remote({ store, dispatch, jump, isIdle, player, address, run: () => this.#run });
+    return new ScriptPlayer({
+      store,
+      dispatch,
+      jump,
+      isIdle,
+      player,
+      address,
+      run: () => this.#run,
+    });
   }
 
   #startLesson(run: OpenRun, lesson: LessonOpening, by: Arrival): void {
@@ -309,6 +319,7 @@ export class Runner {
       onSolved,
       onAnswered,
     });
+    run.slides = run.lessonSlides;
     this.#noteStep("begun");
   }
 
@@ -354,7 +365,7 @@ export class Runner {
     run.notebook?.update();
     if (before !== null && frame.branch !== null && !isSameRun(before, frame.branch))
       void this.links.keepInAddress();
-    this.remote.update();
+    this.scripts.update();
     this.links.update();
     this.player.showScrubbed();
     if (run.left !== null) return;

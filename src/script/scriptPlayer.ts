@@ -1,17 +1,17 @@
 import { isEqual } from "@chronik/core/base";
 import type { Intent } from "../../ui/page.ts";
 import { isOnStage } from "../../ui/route.ts";
-import { scriptOf } from "../../ui/screens/notes/notes.ts";
-import type { StageMove } from "../../ui/script.ts";
+import type { LessonIntent } from "../../ui/screens/lesson/lesson.ts";
+import type { ScriptTag, StageMove } from "../../ui/script.ts";
 import type { PageStore } from "../app/store.ts";
 import type { Player } from "../playback/player.ts";
 import type { Command } from "../session/protocol.ts";
 import { Detours, NO_DETOUR } from "./detours.ts";
 import type { OpenRun } from "../run/openRun.ts";
-import { deriveStageState, isFree, targetOf } from "./moves.ts";
-import type { Staged } from "./moves.ts";
+import { deriveStageState, has, isFree, targetInScript, targetOnStage } from "./moves.ts";
+import type { ScriptTarget, Staged } from "./moves.ts";
 
-interface RemoteParts {
+interface ScriptPlayerParts {
   readonly store: PageStore;
   readonly player: Player;
   readonly run: () => OpenRun | null;
@@ -25,23 +25,46 @@ interface RemoteParts {
 
 /** A press that leads to another slide. `from` is undefined while its URL is being built. */
 interface Departure {
-  readonly slide: string;
+  readonly id: string;
   from: string | null | undefined;
 }
 
-/** The stage's Forward and Back. Each press waits for the previous one, whose outcome gives it its meaning. */
-export class Remote {
-  readonly #parts: RemoteParts;
+/** The buttons that move through a script. One with a tag was meant for a slide that has it. */
+const BUTTONS: Partial<Record<LessonIntent["kind"], readonly [StageMove, ScriptTag?]>> = {
+  act: ["forward", "question"],
+  skip: ["forward", "playing"],
+  continue: ["forward"],
+  back: ["back"],
+  retry: ["script"],
+};
+
+/** Forward and Back for lessons, notes and the stage. On the stage, each press waits for the previous one, whose outcome gives it its meaning. */
+export class ScriptPlayer {
+  readonly #parts: ScriptPlayerParts;
   readonly #detours = new Detours();
   #presses: StageMove[] = [];
   #departure: Departure | null = null;
   /** Whether the slide that is about to appear is the outcome of a Forward. */
   #isAdvancing = false;
 
-  constructor(parts: RemoteParts) {
+  constructor(parts: ScriptPlayerParts) {
     this.#parts = parts;
   }
 
+  /** Takes a button of the slide on screen, and ignores it if another slide is already on its way. */
+  handle(intent: LessonIntent): void {
+    const slides = this.#parts.run()?.slides;
+    const slide = slides?.current ?? null;
+    const [move, tag] = BUTTONS[intent.kind] ?? [];
+    if (move === undefined) slides?.handle(intent);
+    else if (slide !== null && !has(slide, "loading") && (!tag || has(slide, tag))) {
+      const target = targetInScript(move, slide);
+      if (target !== null) this.#go(target);
+    }
+    this.update();
+  }
+
+  /** Takes a key of the stage. */
   press(move: StageMove): void {
     this.#presses.push(move);
     this.update();
@@ -51,53 +74,61 @@ export class Remote {
   beforeAction(): void {
     const staged = this.#staged();
     if (staged === null) return;
-    const { run, lesson, notes, slide, detour } = staged;
+    const { run, slide, id, detour } = staged;
     const { nowUs = 0 } = run.frame ?? {};
     const taken = run.branch?.run.actions.filter(({ atUs }) => atUs <= nowUs).length ?? 0;
-    const phase = (lesson ?? notes)?.phase;
     if (!isOnStage(this.#parts.store.pending())) {
-      if (detour.actionCount !== null) this.#detours.change(slide, NO_DETOUR);
-    } else if (lesson === null && phase !== "shown")
-      this.#detours.change(slide, {
+      if (detour.actionCount !== null) this.#detours.change(id, NO_DETOUR);
+    } else if (has(slide, "shown", "playing")) {
+      const isInOutcome = has(slide, "playing");
+      this.#detours.change(id, { actionCount: taken, isInOutcome, forwardsUs: [] });
+    } else
+      this.#detours.change(id, {
         actionCount: Math.min(taken, detour.actionCount ?? taken),
+        isInOutcome: detour.isInOutcome && has(slide, "offScript"),
         forwardsUs: timesBefore(staged, nowUs),
       });
-    else if (phase === "offScript" || phase === "exercise")
-      this.#detours.change(slide, { forwardsUs: timesBefore(staged, nowUs) });
-    else {
-      const isInOutcome = phase === "watch";
-      this.#detours.change(slide, { actionCount: taken, isInOutcome, forwardsUs: [] });
-    }
   }
 
   /** Call after each of the worker's frames, and once per animation frame. */
   update(): void {
-    const { store, player } = this.#parts;
-    if (!isOnStage(store.pending())) {
+    const { store } = this.#parts;
+    if (isOnStage(store.pending())) this.#updateStage();
+    else {
       this.#presses = [];
       this.#departure = null;
       if (store.pending().stage !== null) store.change({ stage: null });
-      return;
     }
+    const slide = this.#parts.run()?.slides?.current ?? null;
+    const script = slide && {
+      tags: slide.tags,
+      position: slide.position,
+      forwardLabel: targetInScript("forward", slide) && slide.next!.label,
+      canGoBack: targetInScript("back", slide) !== null,
+    };
+    if (!isEqual(script, store.pending().script)) store.change({ script });
+  }
+
+  #updateStage(): void {
+    const { store, player } = this.#parts;
     this.#noteArrival();
-    while (this.#presses.length > 0 && this.#handle(this.#presses[0]!)) this.#presses.shift();
+    while (this.#presses.length > 0 && this.#take(this.#presses[0]!)) this.#presses.shift();
     const staged = this.#staged();
-    // Outside a lesson, the label stays during the motion.
-    if (staged === null || (player.isInMotion && staged.lesson?.phase !== "watch")) return;
+    // Outside a script, the label stays during the motion.
+    if (staged === null || (player.isInMotion && !has(staged.slide, "playing"))) return;
     const stage = deriveStageState(staged);
     if (!isEqual(stage, store.pending().stage)) store.change({ stage });
   }
 
   /** Null until the run, or the position that was asked for, is on screen. */
   #staged(): Staged | null {
-    const state = this.#parts.store.pending();
-    const { world, lesson, loading } = state;
+    const { world, loading } = this.#parts.store.pending();
     const run = this.#parts.run();
-    if (run === null || loading !== null || lesson?.wait === "simulating") return null;
+    const slide = run?.slides?.current ?? null;
+    if (run === null || loading !== null || has(slide, "loading")) return null;
     if (this.#departure !== null && this.#departure.from === undefined) return null;
-    const slide = lesson?.address ?? run.id;
-    const detour = this.#detours.of(slide);
-    return world && { run, world, lesson, notes: scriptOf(state), slide, detour };
+    const id = slide?.id ?? run.id;
+    return world && { run, world, slide, id, detour: this.#detours.of(id) };
   }
 
   #noteArrival(): void {
@@ -105,27 +136,27 @@ export class Remote {
     if (staged === null) return;
     this.#isAdvancing = false;
     this.#departure = null;
-    if (departure === null || departure.slide === staged.slide) return;
+    if (departure === null || departure.id === staged.id) return;
     const from = departure.from ?? null;
-    if (from !== staged.detour.from) this.#detours.change(staged.slide, { from });
+    if (from !== staged.detour.from) this.#detours.change(staged.id, { from });
   }
 
   /** Returns false if the press has to wait. */
-  #handle(move: StageMove): boolean {
-    const { store, player, isIdle, dispatch } = this.#parts;
+  #take(move: StageMove): boolean {
+    const { store, player, isIdle } = this.#parts;
     const staged = this.#staged();
     // A repeated Forward must not leave a slide that the class has not seen.
     const isRepeated = player.isInMotion || (staged === null && this.#isAdvancing);
     player.finishMotion();
     if (move === "forward" && isRepeated) return true;
     if (staged === null || store.pending().playback.isActing) return false;
-    const target = targetOf(move, staged);
+    const target = targetOnStage(move, staged);
     this.#isAdvancing = move === "forward";
     if (target === null) {
       if (move === "forward" && isFree(staged)) this.#noteForward(staged);
-    } else if ("intent" in target) {
+    } else if (!("command" in target)) {
       if (move !== "back" && move !== "script") this.#depart(move, staged);
-      dispatch(target.intent);
+      this.#go(target);
     } else {
       // The page stays busy, and the next press waits, until the worker has finished.
       store.changePlayback({ isActing: true });
@@ -135,10 +166,16 @@ export class Remote {
     return true;
   }
 
-  #depart(move: StageMove, { lesson, slide }: Staged): void {
-    const isInOrder =
-      move === "forward" && lesson?.phase !== "exercise" && lesson?.phase !== "experiment";
-    const departure: Departure = { slide, from: isInOrder ? null : undefined };
+  #go(target: ScriptTarget): void {
+    const { slides } = this.#parts.run()!;
+    if ("to" in target) this.#parts.dispatch({ kind: "navigate", to: target.to });
+    else if ("aside" in target) slides!.handle({ kind: target.aside });
+    else slides![target.by](target.place);
+  }
+
+  #depart(move: StageMove, { slide, id }: Staged): void {
+    const isInOrder = move === "forward" && !has(slide, "aside");
+    const departure: Departure = { id, from: isInOrder ? null : undefined };
     this.#departure = departure;
     if (isInOrder) return;
     void this.#parts.address().then((address) => {
@@ -148,12 +185,12 @@ export class Remote {
   }
 
   #send(command: Command, move: StageMove, staged: Staged): void {
-    const { run, slide, detour } = staged;
+    const { run, id, detour } = staged;
     if (command.kind === "seek")
-      this.#detours.change(slide, { forwardsUs: timesBefore(staged, command.toUs) });
+      this.#detours.change(id, { forwardsUs: timesBefore(staged, command.toUs) });
     else if (command.kind === "retract") {
       const isLast = run.branch!.run.actions.length - 1 === detour.actionCount;
-      if (isLast) this.#detours.change(slide, { actionCount: null });
+      if (isLast) this.#detours.change(id, { actionCount: null });
     } else if (move === "forward" && command.kind !== "act") this.#noteForward(staged);
     this.#parts.jump(command, command.kind === "act");
     if (this.#parts.isIdle()) this.#parts.store.changePlayback({ isActing: false });
@@ -161,7 +198,7 @@ export class Remote {
 
   #noteForward(staged: Staged): void {
     const { nowUs } = staged.world;
-    this.#detours.change(staged.slide, { forwardsUs: [...timesBefore(staged, nowUs), nowUs] });
+    this.#detours.change(staged.id, { forwardsUs: [...timesBefore(staged, nowUs), nowUs] });
   }
 }
 

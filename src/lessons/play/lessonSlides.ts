@@ -1,16 +1,18 @@
 import type { Actor } from "xstate";
 import type { Run } from "@chronik/core/sim";
 import { reuse } from "@chronik/core/view";
-import type { LessonIntent } from "../../../ui/screens/lesson/lesson.ts";
+import type { LessonIntent, LessonState } from "../../../ui/screens/lesson/lesson.ts";
 import type { playbackMachine } from "../../machines/playback.ts";
 import type { Player } from "../../playback/player.ts";
 import type { Frame } from "../../session/protocol.ts";
 import type { PageStore } from "../../app/store.ts";
+import type { Slide, Slides } from "../../script/slides.ts";
 import { stepName } from "../lessonLink.ts";
 import { upcomingPositions } from "./upcoming.ts";
 import type { RunPoint } from "./rehearsal.ts";
 import type { Cue, CuedPosition, Position, StepCue } from "./cue.ts";
 import { isButtonAction, isOnCourse } from "./cue.ts";
+import { lessonSlide } from "./lessonSlide.ts";
 import { deriveLessonState, UNTOUCHED } from "./lessonState.ts";
 import type { Answers, PlacedLesson, Progress } from "./lessonState.ts";
 import { UNTRIED } from "./referee.ts";
@@ -55,11 +57,13 @@ interface AwaitedCue {
 /** Shared by all lessons, so that a cue that is still on its way cannot be mistaken for the next lesson's. */
 let lastTicket = 0;
 
-/** Plays one lesson: it asks the worker for each step's cue, and controls playback. */
-export class LessonSlides {
+/** A lesson's slides: asks the worker for each one's cue, and plays the outcomes. */
+export class LessonSlides implements Slides<Position> {
+  readonly marksActions = true;
   readonly #placed: PlacedLesson;
   readonly #parts: LessonSlidesParts;
   #progress: Progress;
+  #shown: LessonState;
   /** The previous step stays on screen, with its scene and its URL, until this cue arrives. */
   #awaited: AwaitedCue | null = null;
   #run: Run | null = null;
@@ -74,6 +78,7 @@ export class LessonSlides {
     this.#placed = placed;
     this.#parts = parts;
     this.#progress = { ...UNTOUCHED, ...answers, position };
+    this.#shown = deriveLessonState(placed, this.#progress);
     this.#request(position, by, own);
   }
 
@@ -101,55 +106,51 @@ export class LessonSlides {
     if (stepName(position) !== this.step || own !== null) this.#go(position, "url", own);
   }
 
+  get current(): Slide<Position> {
+    return lessonSlide(this.#shown, this.#progress.position, this.#isOnStage());
+  }
+
+  show(place: Position): void {
+    this.#go(place);
+  }
+
+  play(place: Position): void {
+    if (place.at !== "result" || place.isEnd) return this.#go(place);
+    const { position, isOffScript } = this.#progress;
+    // A step without a button is already playing.
+    if (!isOffScript && (position.at === "action" || this.#isTooEarly())) return;
+    this.#go({ at: "action", step: place.step });
+  }
+
   handle(intent: LessonIntent): void {
-    const { position, chosen } = this.#progress;
-    const shown = deriveLessonState(this.#placed, this.#progress);
-    const { phase, step, stepCount } = shown;
+    const { phase, step, question, experiment, canReplay } = this.#shown;
     if (intent.kind === "showCode") return this.#change({ isCodeShown: intent.isShown });
     if (this.#awaited !== null) return;
-    if (shown.wait === "settling" && (intent.kind === "act" || intent.kind === "hint")) {
-      this.#settlesAtMs = null;
-      return;
-    }
     switch (intent.kind) {
       case "hint":
-        return this.#answer({ isHintShown: true });
-      case "choose":
-        if (phase !== "predict" || shown.question?.answers[intent.answer] === undefined) return;
-        return this.#answer({ chosen: { ...chosen, [step]: intent.answer }, wait: null });
-      case "act":
-        if (phase === "predict" && position.at === "question") this.#go({ at: "action", step });
+        if (!this.#isTooEarly()) this.#answer({ isHintShown: true });
         return;
-      case "skip":
-        if (position.at === "action" && phase !== "offScript") this.#go({ at: "result", step });
-        return;
-      case "conclude":
-        if (phase === "result") this.#go({ at: "result", step, isEnd: true });
-        return;
+      case "choose": {
+        if (phase !== "predict" || question?.answers[intent.answer] === undefined) return;
+        const chosen = { ...this.#progress.chosen, [step]: intent.answer };
+        return this.#answer({ chosen, wait: null });
+      }
       case "exercise":
         return this.#go({ at: "exercise" });
-      case "continue":
-        if (phase !== "result") return;
-        return this.#go(
-          step + 1 < stepCount ? { at: "question", step: step + 1 } : { at: "exercise" },
-        );
       case "experiment":
-        if (shown.experiment !== null) this.#go({ at: "experiment" });
+        if (experiment !== null) this.#go({ at: "experiment" });
         return;
-      case "back": {
-        if (!shown.canGoBack) return;
-        if (phase === "experiment") return this.#go({ at: "exercise" });
-        if (shown.isEnd) return this.#go({ at: "result", step });
-        const isOutcome = phase === "watch" || phase === "result";
-        return this.#go(isOutcome ? { at: "question", step } : { at: "result", step: step - 1 });
-      }
       case "replay":
-        if (phase === "offScript" && "step" in position) return this.#go({ at: "action", step });
-        if (!shown.canReplay) return;
+        if (!canReplay) return;
         return phase === "result" ? this.#go({ at: "action", step }) : this.#replayEarlier();
-      case "retry":
-        return this.#go(position.at === "action" ? { at: "question", step } : position);
+      default:
     }
+  }
+
+  /** Whether a press was meant for the previous step. If so, the wait starts again. */
+  #isTooEarly(): boolean {
+    if (this.#progress.wait === "settling") this.#settlesAtMs = null;
+    return this.#progress.wait === "settling";
   }
 
   frameArrived(frame: Frame): void {
@@ -319,12 +320,13 @@ export class LessonSlides {
 
   /** After a rewind, playback pauses again at the state that the question or the result describes. */
   #holdStill({ start, end }: StepCue, beforeUs: number): void {
-    const { atUs } = this.#progress.position.at === "result" ? end : start;
+    const { position } = this.#progress;
+    const { atUs } = position.at === "result" ? end : start;
     this.#parts.player.stopAt(this.#nowUs < atUs ? atUs : null);
     // Playing on from a question would contradict its text, so that presses the question's button.
     const showsText = this.#parts.store.pending().route.screen === "lesson";
-    if (this.#nowUs > atUs && showsText && this.#isPlaying()) {
-      this.handle({ kind: "act" });
+    if (position.at === "question" && this.#nowUs > atUs && showsText && this.#isPlaying()) {
+      this.play({ at: "result", step: position.step });
       if (this.#progress.wait === "settling") this.#seek(atUs);
     }
     if (beforeUs < atUs && this.#nowUs === atUs && this.#isPlaying()) {
@@ -381,8 +383,8 @@ export class LessonSlides {
   #change(part: Partial<Progress>): void {
     const { store } = this.#parts;
     this.#progress = { ...this.#progress, ...part };
-    const shown = store.pending().lesson;
-    const lesson = reuse(shown, deriveLessonState(this.#placed, this.#progress));
-    if (lesson !== shown) store.change({ lesson });
+    const { lesson } = store.pending();
+    this.#shown = reuse(lesson, deriveLessonState(this.#placed, this.#progress));
+    if (this.#shown !== lesson) store.change({ lesson: this.#shown });
   }
 }

@@ -93,12 +93,11 @@ export function deriveLessonState(placed: PlacedLesson, progress: Progress): Les
     exercise: null,
     experiment: lesson.experiment ?? null,
     continueLabel: null,
-    canGoBack: false,
     canReplay: false,
   };
   if (experiment !== undefined) {
     const { question: sentence, setup: reason } = experiment;
-    return { ...opening, phase: "experiment", sentence, reason, canGoBack: true };
+    return { ...opening, phase: "experiment", sentence, reason };
   }
   if (cue === null) return opening;
   if (progress.isOffScript) return { ...opening, phase: "offScript", isEnd: false, ...OFF_SCRIPT };
@@ -130,7 +129,6 @@ function stepState(
       reason,
       ...(!isOpen && untouched),
       question,
-      canGoBack: step > 0 || !isOpen,
       canReplay: position.at === "question" && cue.earlier.length > 0,
     };
   }
@@ -150,7 +148,6 @@ function stepState(
     takeaway: isLast ? lesson.takeaway : null,
     code: isLast ? codeState(cue, progress) : null,
     continueLabel: isLast ? `Try it: ${lesson.exercise.label}` : "Next question",
-    canGoBack: true,
     canReplay: true,
   };
 }
@@ -170,7 +167,6 @@ function exerciseState(lesson: Lesson, cue: ExerciseCue, progress: Progress): Pa
       failure: ending?.kind === "failed" ? ending.text : null,
       hint: progress.isHintShown ? cue.hint : null,
     },
-    canGoBack: true,
   };
 }
 

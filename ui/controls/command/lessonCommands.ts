@@ -6,6 +6,7 @@ import { awaitsAnswer, scriptOf } from "../../screens/notes/notes.ts";
 import type { NotesState } from "../../screens/notes/notes.ts";
 import type { PageState } from "../../page.ts";
 import { isInLab, isOnStage } from "../../route.ts";
+import { hasTag } from "../../script.ts";
 import { does } from "./command.ts";
 import type { Command } from "./command.ts";
 
@@ -17,10 +18,11 @@ const says = (intent: LessonIntent) => does({ kind: "lesson", intent });
 export function lessonCommands(state: PageState): readonly Command[] {
   const { lesson, route, playback } = state;
   const notes = isInLab(state) && !isOnStage(state) ? scriptOf(state) : null;
-  if (notes !== null) return notes.draft === null && !notes.isClosed ? noteCommands(notes) : [];
+  if (notes !== null)
+    return notes.draft === null && !notes.isClosed ? noteCommands(notes, state) : [];
   if (lesson === null || route.screen !== "lesson" || route.isProjected) return [];
   const commands: Command[] = [];
-  if (lesson.canGoBack) {
+  if (state.script?.canGoBack) {
     const back = says({ kind: "back" });
     commands.push({
       ...BASE,
@@ -46,19 +48,20 @@ export function lessonCommands(state: PageState): readonly Command[] {
   return commands;
 }
 
-function noteCommands(notes: NotesState): readonly Command[] {
-  const { list, at, chosen, phase, isRevealed } = notes;
-  const answers = phase === "shown" && !isRevealed ? list[at]?.answers : undefined;
-  const move = (kind: "back" | "continue", name: string, key: string): Command => ({
+function noteCommands(notes: NotesState, state: PageState): readonly Command[] {
+  const { list, at, chosen } = notes;
+  const answers = hasTag(state, "question") ? list[at]?.answers : undefined;
+  const move = (kind: "back" | "continue" | "retry", name: string, key: string): Command => ({
     ...BASE,
     id: `notes:${kind}`,
     name,
     key,
     does: says({ kind }),
   });
-  const goesOn = notes.forwardLabel !== null && phase !== "offScript" && !awaitsAnswer(notes);
+  if (hasTag(state, "offScript")) return [move("retry", "Back to the script", "Backspace")];
+  const goesOn = state.script?.forwardLabel != null && !awaitsAnswer(state);
   return [
-    ...(notes.canGoBack ? [move("back", "Previous note", "Backspace")] : []),
+    ...(state.script?.canGoBack ? [move("back", "Previous note", "Backspace")] : []),
     ...(goesOn ? [move("continue", "Next note", "Enter")] : []),
     ...(answers ? answerCommands({ answers, chosen: chosen[at] ?? null }) : []),
   ];

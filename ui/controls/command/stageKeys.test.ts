@@ -12,6 +12,7 @@ const lesson: PageState = {
   ...lab,
   route: { screen: "lesson", isProjected: true },
   lesson: PREDICTING,
+  script: { tags: ["shown"], position: null, forwardLabel: "Power off", canGoBack: false },
 };
 
 test.each([

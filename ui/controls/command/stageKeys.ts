@@ -1,6 +1,5 @@
 import type { PageState } from "../../page.ts";
 import { isOnStage } from "../../route.ts";
-import { scriptOf } from "../../screens/notes/notes.ts";
 import type { StageMove } from "../../script.ts";
 import { withoutKey } from "./command.ts";
 import type { Command } from "./command.ts";
@@ -16,12 +15,11 @@ const MOVES: readonly StageKeys[] = [
   { effect: "back", name: "Back", keys: ["PageUp", "ArrowLeft"] },
 ];
 
-/** The keys that the stage takes from the Lab. Outside a lesson, Home and B still move through time. */
+/** The keys that the stage takes from the Lab. Outside a script, Home and B still move through time. */
 export function stageKeys(state: PageState): readonly StageKeys[] {
   if (!isOnStage(state)) return [];
   const blank = { effect: "blank", name: "Blank the screen" } as const;
-  if (state.lesson === null && scriptOf(state) === null)
-    return [...MOVES, { ...blank, keys: ["."] }];
+  if (state.script == null) return [...MOVES, { ...blank, keys: ["."] }];
   const script = { effect: "script", name: "Back to the script", keys: ["Home"] } as const;
   return [...MOVES, script, { ...blank, keys: [".", "B"] }];
 }

@@ -3,6 +3,7 @@ import type { ChangeEvent } from "react";
 import { Dialog } from "../notice/Dialog.tsx";
 import type { ShareKind } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
+import { hasTag } from "../../script.ts";
 import { AddNoteButton } from "../../screens/notes/AddNoteButton.tsx";
 import { formatSeconds } from "../../shared/timeText.ts";
 import { PICTURES, savePicture } from "./picture.ts";
@@ -83,11 +84,12 @@ function LinkLine() {
 /** A link holds one branch, which may not be the one on screen. */
 function LinkContents() {
   const notes = useView((state) => state.notes);
+  const isOffScript = useView((state) => hasTag(state, "offScript"));
   const branch = useView((state) => state.branch.name);
   if (notes == null || (notes.isCaption && notes.draft === null)) return null;
   const count = notes.list.length;
   const all = count === 1 ? "its note" : `all ${count} notes`;
-  if (notes.phase !== "offScript")
+  if (!isOffScript)
     return (
       <p className="small">
         The link has the run on screen{count > 0 && ` and ${all}`}.

@@ -23,7 +23,8 @@ export function Links({ lesson, primary, hasButton, hasTimeline, onMore }: Links
   const { dispatch } = usePage();
   const isPaused = useView(({ playback }) => playback.mode === "paused");
   const isEmbedded = useView(({ embed }) => embed !== null);
-  const { canGoBack, canReplay, code, exercise, takeaway } = lesson;
+  const canGoBack = useView(({ script }) => script?.canGoBack);
+  const { canReplay, code, exercise, takeaway } = lesson;
   const [task] = lesson.tasks;
   const isTrying = exercise !== null && !exercise.isDone && exercise.failure === null;
   const isNearEnd = exercise === null ? takeaway !== null : !exercise.isDone;

@@ -84,8 +84,7 @@ export interface LessonState {
   readonly experiment: LessonExperiment | null;
   /** The label of the button that sends "continue", such as "Next question". Set in the result phase. */
   readonly continueLabel: string | null;
-  /** Whether the "back" and "replay" intents do anything. */
-  readonly canGoBack: boolean;
+  /** Whether the "replay" intent does anything. */
   readonly canReplay: boolean;
 }
 
@@ -179,22 +178,20 @@ export interface LessonExperiment {
   readonly finding: string;
 }
 
-/** A user's action in a lesson. */
+/** A user's action in a lesson, or in a run's notes. */
 export type LessonIntent =
   | { readonly kind: "choose"; readonly answer: number }
   /** Presses the question's button. */
   | { readonly kind: "act" }
   /** Jumps to the result while the outcome is playing. */
   | { readonly kind: "skip" }
-  /** Goes from a result to the next question or the exercise. */
+  /** Goes forward, as from a result to the next question, or from a note to the next. */
   | { readonly kind: "continue" }
-  /** Goes from the last result to the stage's takeaway. */
-  | { readonly kind: "conclude" }
   | { readonly kind: "exercise" }
   | { readonly kind: "experiment" }
   /** Goes from an outcome to its question, from the experiment to the exercise, and otherwise to the previous result. */
   | { readonly kind: "back" }
-  /** Plays a finished or interrupted outcome again, or the earlier events that led to a question. */
+  /** Plays an outcome again, or the earlier events that led to a question. */
   | { readonly kind: "replay" }
   /** Restarts the exercise, or returns to the lesson after leaving its script. */
   | { readonly kind: "retry" }

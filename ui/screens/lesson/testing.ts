@@ -36,7 +36,6 @@ export const PREDICTING: LessonState = {
   exercise: null,
   experiment: null,
   continueLabel: null,
-  canGoBack: false,
   canReplay: false,
 };
 
@@ -46,7 +45,6 @@ export const result = (isCorrect: boolean | null): LessonState => ({
   sentence: "Half of it is left.",
   verdict: { isCorrect, answer: 1, whyNot: null },
   continueLabel: "Try it: tear a write",
-  canGoBack: true,
 });
 
 export const exercising = (exercise: Partial<ExerciseState>): LessonState => ({

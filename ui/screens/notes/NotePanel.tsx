@@ -91,7 +91,7 @@ function Shown({ notes }: NotesProps): ReactNode {
         <NoteText text={text} />
       </h2>
       {question === null || notes.phase === "playing" ? null : <Answers question={question} />}
-      {notes.canGoBack || notes.forwardLabel !== null ? <Moves notes={notes} /> : null}
+      <Moves />
       <LostSelection notes={notes} />
       {canEdit ? <ActionList actions={notes.actions} /> : null}
       {canEdit && unchecked.length > 0 ? (
@@ -111,16 +111,18 @@ function Shown({ notes }: NotesProps): ReactNode {
   );
 }
 
-function Moves({ notes }: NotesProps): ReactNode {
+function Moves(): ReactNode {
   const { dispatch } = usePage();
-  const isWaiting = awaitsAnswer(notes);
+  const isWaiting = useView(awaitsAnswer);
+  const { canGoBack = false, forwardLabel = null } = useView(({ script }) => script) ?? {};
+  if (!canGoBack && forwardLabel === null) return null;
   return (
     <div className="note-controls note-moves">
       <button
         type="button"
         className="button"
         aria-keyshortcuts="Backspace"
-        aria-disabled={!notes.canGoBack}
+        aria-disabled={!canGoBack}
         onClick={() => dispatch({ kind: "lesson", intent: { kind: "back" } })}
       >
         Back
@@ -130,10 +132,10 @@ function Moves({ notes }: NotesProps): ReactNode {
         className="button primary"
         aria-keyshortcuts="Enter"
         // With `disabled`, the button would lose the focus at each question.
-        aria-disabled={isWaiting || notes.forwardLabel === null}
+        aria-disabled={isWaiting || forwardLabel === null}
         onClick={() => isWaiting || dispatch({ kind: "lesson", intent: { kind: "continue" } })}
       >
-        {isWaiting ? "Choose an answer" : (notes.forwardLabel ?? "Forward")}
+        {isWaiting ? "Choose an answer" : (forwardLabel ?? "Forward")}
       </button>
     </div>
   );

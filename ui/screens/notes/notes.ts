@@ -1,3 +1,6 @@
+import { hasTag } from "../../script.ts";
+import type { ScriptState } from "../../script.ts";
+
 /** A text or a question that is pinned to a time of a run, as links and run files store it. */
 export interface Note {
   readonly atUs: number;
@@ -27,9 +30,6 @@ export interface NotesState {
   readonly chosen: Readonly<Record<number, number>>;
   /** Whether the last note's question shows its answer. Other questions show theirs with the next note. */
   readonly isRevealed: boolean;
-  /** Null if Forward leads nowhere. */
-  readonly forwardLabel: string | null;
-  readonly canGoBack: boolean;
   /** A caption describes the whole run, so it does not move the playhead or take the stage's keys. */
   readonly isCaption: boolean;
   readonly isClosed: boolean;
@@ -79,5 +79,7 @@ export const openUntilUs = ({
   Infinity;
 
 /** In self-study, Forward waits for an answer. */
-export const awaitsAnswer = ({ list, at, chosen, phase, isRevealed }: NotesState): boolean =>
-  phase === "shown" && !isRevealed && list[at]?.answers !== undefined && chosen[at] === undefined;
+export const awaitsAnswer = (state: {
+  readonly notes?: NotesState | null;
+  readonly script?: ScriptState | null;
+}): boolean => hasTag(state, "question") && state.notes?.chosen[state.notes.at] === undefined;

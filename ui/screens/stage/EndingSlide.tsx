@@ -7,7 +7,7 @@ import type { Ending } from "../learn/classPlan.ts";
 
 /** A lecture's ending takes the place of its last takeaway. */
 export const endingOf = ({ lesson, selection }: PageState): Ending | null =>
-  selection === null && lesson?.isEnd && lesson.phase === "result" && lesson.next === null
+  selection === null && lesson?.isEnd && lesson.next === null
     ? (planOf(lesson.classList)?.ending ?? null)
     : null;
 

@@ -4,6 +4,7 @@ import { HiddenEvents } from "../../controls/time/Events.tsx";
 import type { PageState } from "../../page.ts";
 import { PageProvider, usePage, useView } from "../../pageContext.ts";
 import type { PagePort } from "../../pageContext.ts";
+import { hasTag } from "../../script.ts";
 import { Scene } from "../../scenes/Scene.tsx";
 import { Subject } from "../lab/Subject.tsx";
 import { stepName } from "../lesson/heading.ts";
@@ -31,12 +32,12 @@ export function Stage({ experiment }: StageProps): ReactNode {
   const page = usePage();
   const steadyPage = useMemo(() => withoutOpenings(page), [page]);
   const isBusy = useView(
-    ({ stage, playback, lesson, loading }) =>
-      stage == null ||
-      loading !== null ||
-      lesson?.wait === "simulating" ||
-      playback.isActing === true ||
-      (lesson?.phase === "watch" && lesson.isManual),
+    (state) =>
+      state.stage == null ||
+      state.loading !== null ||
+      state.playback.isActing === true ||
+      hasTag(state, "loading") ||
+      (hasTag(state, "playing") && state.lesson?.isManual === true),
   );
   const hasOwnSign = useView(
     ({ playback, loading }) => playback.isMoving === true || loading !== null,
@@ -94,13 +95,14 @@ function Slide({ experiment }: StageProps): ReactNode {
   );
 }
 
-function pictureOf({ selection, world, lesson, followed }: PageState): string {
+function pictureOf(state: PageState): string {
+  const { selection, world, lesson, followed } = state;
   if (selection !== null) return selection.kind;
   if (lesson === null) return world !== null && !world.raft.followed?.isManual ? "board" : "log";
-  const { phase, scene } = lesson;
-  if (lesson.isEnd && phase === "result") return "none";
-  if (phase === "experiment") return phase;
+  const { isEnd, scene } = lesson;
+  if (hasTag(state, "noRun")) return isEnd ? "none" : "experiment";
   // The ring has no logs, so a teacher's record needs the table.
-  const hasOwnRecord = phase === "offScript" && world?.sent.length !== scene.before?.sent.length;
+  const hasOwnRecord =
+    hasTag(state, "offScript") && world?.sent.length !== scene.before?.sent.length;
   return hasOwnRecord && followed !== null && scene.spec.kind === "cluster" ? "log" : "lesson";
 }

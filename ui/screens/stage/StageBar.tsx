@@ -5,6 +5,7 @@ import { opensMenu } from "../../controls/gesture/overlay.ts";
 import { playIntent } from "../../controls/time/playButton.ts";
 import type { PageState } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
+import { hasTag } from "../../script.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { isPlaying } from "../../shared/isPlaying.ts";
 import { Actions } from "../lab/Actions.tsx";
@@ -12,17 +13,18 @@ import { ProduceForm } from "../lab/ProduceForm.tsx";
 import { FIRST_VISIT } from "../learn/firstVisit.ts";
 import { Markup } from "../lesson/Markup.tsx";
 import { Rounds } from "../lesson/Rounds.tsx";
-import { scriptOf } from "../notes/notes.ts";
 
 /** The way out, the lessons, the actions, and Back and Forward. */
 export function StageBar(): ReactNode {
   const page = usePage();
   const { dispatch, store } = page;
   const stage = useView((state) => state.stage);
-  const lesson = useView((state) => state.lesson);
-  const notes = useView(scriptOf);
-  const title = useView(({ scenario }) => scenario.title);
-  const hasRun = lesson?.phase !== "experiment" && !(lesson?.isEnd && lesson.phase === "result");
+  const position = useView(({ script }) => script?.position);
+  const isOffScript = useView((state) => hasTag(state, "offScript"));
+  const title = useView(({ scenario, lesson }) =>
+    lesson?.title === "" ? FIRST_VISIT.title : scenario.title,
+  );
+  const hasRun = useView((state) => !hasTag(state, "noRun"));
   const exit = useView((state) => presentCommand(state).name);
   return (
     <section className="stage-bar" aria-label="Lecture">
@@ -36,9 +38,9 @@ export function StageBar(): ReactNode {
         <Icon name="bad" />
       </button>
       <button className="button bare stage-title" title="Lessons" {...opensMenu("lecture:lessons")}>
-        <span>{lesson?.title === "" ? FIRST_VISIT.title : title}</span> <Icon name="down" />
+        <span>{title}</span> <Icon name="down" />
       </button>
-      {(lesson ?? notes)?.phase === "offScript" ? (
+      {isOffScript ? (
         <button
           type="button"
           className="button"
@@ -47,13 +49,9 @@ export function StageBar(): ReactNode {
         >
           Back to the script
         </button>
-      ) : notes !== null ? (
+      ) : position ? (
         <span className="stage-position">
-          {notes.at + 1} of {notes.list.length}
-        </span>
-      ) : lesson !== null && lesson.step < lesson.stepCount && !lesson.isEnd ? (
-        <span className="stage-position">
-          {lesson.step + 1} of {lesson.stepCount}
+          {position.at + 1} of {position.count}
         </span>
       ) : null}
       <div className="stage-actions">{hasRun ? <WhatIf /> : null}</div>
@@ -96,16 +94,17 @@ const takesRecords = ({ lesson, followed, world }: PageState): boolean =>
 function WhatIf(): ReactNode {
   const page = usePage();
   const { dispatch, store } = page;
-  const phase = useView(({ lesson }) => lesson?.phase);
+  const isLesson = useView(({ lesson }) => lesson !== null);
+  const isStill = useView((state) => hasTag(state, "still"));
+  const isExercise = useView((state) => hasTag(state, "exercise"));
   const selected = useView(({ selection }) => selection?.kind);
   const isManual = useView(({ world }) => world?.raft.followed?.isManual === true);
   const hasRecords = useView(takesRecords);
   const showsReads = useView(({ lesson }) => WITH_READS.has(lesson?.scene.spec.kind ?? "log"));
   const plays = useView(isPlaying);
-  // At a question or a result, only Forward moves time.
-  const hasTime = !isManual && phase !== "predict" && phase !== "result";
+  const hasTime = !isManual && !isStill;
   // Forward leaves an exercise, so its rounds need a button of their own.
-  const hasRounds = isManual && phase === "exercise";
+  const hasRounds = isManual && isExercise;
   return (
     <>
       {selected === "message" ? (
@@ -113,7 +112,7 @@ function WhatIf(): ReactNode {
       ) : selected === "why" || !hasRecords ? null : (
         <ProduceForm hasFields={false} />
       )}
-      {selected !== undefined && !(selected === "log" && isManual && phase === undefined) ? (
+      {selected !== undefined && !(selected === "log" && isManual && !isLesson) ? (
         <button
           type="button"
           className="button"

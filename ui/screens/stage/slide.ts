@@ -1,4 +1,5 @@
 import type { PageState } from "../../page.ts";
+import { hasTag } from "../../script.ts";
 import { plainText } from "../../shared/glyph/Rich.tsx";
 import { openingText } from "../../shared/openingText.ts";
 import { isAsking, letterOf } from "../lesson/answers.ts";
@@ -22,7 +23,7 @@ const plain = (headline: string, reason = ""): Slide => ({ kind: "plain", headli
 export function slideOf(state: PageState): Slide {
   const { stage, sentence, selection, explanation, message, scenario, lesson } = state;
   const notes = scriptOf(state);
-  const note = notes?.phase === "shown" ? notes.list[notes.at] : undefined;
+  const note = hasTag(state, "shown") ? notes?.list[notes.at] : undefined;
   // An answer to "Why?" replaces the note, unless the note is about it.
   if (note !== undefined && (selection?.kind !== "why" || note.select?.startsWith("why:")))
     return { kind: "note", headline: note.text, reason: "" };
@@ -31,9 +32,9 @@ export function slideOf(state: PageState): Slide {
   const ending = endingOf(state);
   if (ending !== null) return plain(ending.title);
   // A message's own headline could give away the answer.
-  if (message !== null && message !== "missing" && lesson?.phase !== "predict")
+  if (message !== null && message !== "missing" && !hasTag(state, "question"))
     return plain(plainText(message.headline));
-  if (lesson !== null && lesson.phase !== "offScript") return lessonSlide(lesson);
+  if (lesson !== null && !hasTag(state, "offScript")) return lessonSlide(lesson);
   if (sentence === null) return plain(openingText(scenario.title));
   const { what, why, subject } = sentence;
   const reason = stage?.suggestion ?? plainText(why);

@@ -4,6 +4,7 @@ import { WhyButton } from "../../../controls/WhyButton.tsx";
 import type { Selection } from "../../../page.ts";
 import { useView } from "../../../pageContext.ts";
 import { isOnStage } from "../../../route.ts";
+import { hasTag } from "../../../script.ts";
 import { Icon } from "../../../shared/glyph/Icon.tsx";
 import { plainText } from "../../../shared/glyph/Rich.tsx";
 import { SourceLine, SourceLink } from "../../lesson/SourceLine.tsx";
@@ -18,7 +19,7 @@ export function MessageDetails({ selection }: { readonly selection: Selection })
   const missing = useView((state) => missingReason(selection, state));
   const isEdited = useView(({ editedCode }) => editedCode !== null);
   const group = useView(({ world }) => world?.raft.followed?.group);
-  const isAnswerHidden = useView((state) => isOnStage(state) && state.lesson?.phase === "predict");
+  const isAnswerHidden = useView((state) => isOnStage(state) && hasTag(state, "question"));
   if (message === null || message === "missing")
     return <p className="message-details quiet">{missing}</p>;
   const { name, flight, rules } = message;
