@@ -84,13 +84,38 @@ export const isLayered = (path) =>
 export function layerViolation(text, path) {
   const layer = layerOf(path);
   if (layer === undefined) return "its folder is not listed";
-  for (const [, specifier] of text.matchAll(RELATIVE_IMPORT)) {
-    const imported = posix.join(posix.dirname(path), specifier);
+  for (const imported of importsOf(text, path)) {
     if (!allowed.get(layer).has(layerOf(imported)))
       return `core/${layer} must not import ${imported}`;
   }
   return null;
 }
+
+/**
+ * Returns the files of an import cycle, or null. The linter's rule does not follow `import()`.
+ *
+ * @param {ReadonlyMap<string, string>} texts The source files by path.
+ * @returns {string[] | null}
+ */
+export function importCycle(texts) {
+  const acyclic = new Set();
+  /** @type {(paths: Iterable<string>, trail: string[]) => string[] | null} */
+  const search = (paths, trail) => {
+    for (const path of paths) {
+      if (trail.includes(path)) return [...trail.slice(trail.indexOf(path)), path];
+      if (acyclic.has(path)) continue;
+      const cycle = search(importsOf(texts.get(path) ?? "", path), [...trail, path]);
+      if (cycle !== null) return cycle;
+      acyclic.add(path);
+    }
+    return null;
+  };
+  return search(texts.keys(), []);
+}
+
+/** @type {(text: string, path: string) => string[]} */
+const importsOf = (text, path) =>
+  [...text.matchAll(RELATIVE_IMPORT)].map(([, to]) => posix.join(posix.dirname(path), to));
 
 /** @type {(path: string) => string | undefined} */
 function layerOf(path) {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { layerViolation } from "./layers.mjs";
+import { importCycle, layerViolation } from "./layers.mjs";
 
 test.each([
   ["core/world/a.ts", 'import { b } from "../base/b.ts";'],
@@ -25,3 +25,18 @@ test.each(["core/new/a.ts", "core/sim/new/a.ts", "core/host/new/a.ts"])(
     expect(layerViolation("", path)).toBe("its folder is not listed");
   },
 );
+
+test.each([
+  ['const load = () => import("../a.ts");', ["ui/a.ts", "ui/x/b.ts", "ui/a.ts"]],
+  ['await import(\n  "../a.ts"\n);', ["ui/a.ts", "ui/x/b.ts", "ui/a.ts"]],
+  ['import type { A } from "../a.ts";', ["ui/a.ts", "ui/x/b.ts", "ui/a.ts"]],
+  ['import "./b.css"; import { c } from "../c.ts";', null],
+])("a file with %j closes the cycle %j", (text, cycle) => {
+  const files = {
+    "ui/main.ts": 'import "./a.ts";',
+    "ui/a.ts": 'import { c } from "./c.ts"; import { b } from "./x/b.ts";',
+    "ui/x/b.ts": text,
+    "ui/c.ts": "",
+  };
+  expect(importCycle(new Map(Object.entries(files)))).toEqual(cycle);
+});

@@ -5,7 +5,7 @@ import { dirname, join, posix } from "node:path";
 import { isPackaged } from "./build/copyGuides.mjs";
 import { entryPoints, FIXTURE_ENTRY_POINT } from "./build/entryPoints.mjs";
 import { root, say } from "./install.mjs";
-import { isLayered, layerViolation } from "./layers.mjs";
+import { importCycle, isLayered, layerViolation } from "./layers.mjs";
 import { brokenLinks, exists, isRelative, linksOf } from "./markdownLinks.mjs";
 
 const FILE_LINES_MAX = 700;
@@ -208,6 +208,14 @@ for (const path of files) {
     violations += 1;
     say(`${path}: ${rule.name}: ${found}`);
   }
+}
+const sources = files.filter((path) => /\.(ts|tsx|mjs)$/.test(path));
+const cycle = importCycle(
+  new Map(sources.map((path) => [path, readFileSync(join(root, path), "utf8")])),
+);
+if (cycle !== null) {
+  violations += 1;
+  say(`Import cycle: ${cycle.join(" -> ")}. Move the code that they share to a file of its own.`);
 }
 say(`${violations} violations in ${files.length} files`);
 process.exit(violations === 0 ? 0 : 1);

@@ -1,7 +1,7 @@
 import { isEqual, recordError } from "@chronik/core/base";
 import { FIRST_RELEASE, RELEASE } from "@chronik/core/sim";
 import { RUN_HEADER_FIELDS } from "@chronik/core/sim/actions";
-import type { Checked } from "./runSchema.ts";
+import type { Checked } from "./parsed.ts";
 
 /** The release that shared a run, and the trace that the run produced there. */
 export interface Origin {

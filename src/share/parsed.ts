@@ -5,6 +5,11 @@ export type Parsed<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly problem: ProblemState };
 
+/** A validated value, or an error that starts with the field's path and has no final period. */
+export type Checked<Value> =
+  | { readonly ok: true; readonly value: Value }
+  | { readonly ok: false; readonly error: string };
+
 export function reject(title: string, reason: string, advice: string): Parsed<never> {
   return { ok: false, problem: { title, detail: `${reason} ${advice}` } };
 }

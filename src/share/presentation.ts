@@ -1,6 +1,6 @@
 import { EMBEDDABLE_PANELS } from "../../ui/page.ts";
 import type { PageState, PanelName, ProblemState } from "../../ui/page.ts";
-import type { Checked } from "./runSchema.ts";
+import type { Checked } from "./parsed.ts";
 import { SPEED_MAX, SPEED_MIN } from "../machines/playback.ts";
 
 /** Display settings from the URL. They do not affect the run. */

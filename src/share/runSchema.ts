@@ -4,11 +4,7 @@ import { RUN_HEADER_FIELDS, runOptionsError, STORED_DEFAULTS } from "@chronik/co
 import type { RunFacts, RunHeader } from "@chronik/core/sim/actions";
 import { upgradeHeader } from "@chronik/core/run/upgradeOptions";
 import type { Note } from "../../ui/screens/notes/notes.ts";
-
-/** A validated value, or an error that starts with the field's path and has no final period. */
-export type Checked<Value> =
-  | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly error: string };
+import type { Checked } from "./parsed.ts";
 
 interface WithNotes {
   readonly notes?: readonly unknown[];

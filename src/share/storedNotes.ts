@@ -3,7 +3,7 @@ import type { AnyField, FieldTable } from "@chronik/core/base";
 import { RUN_HEADER_FIELDS } from "@chronik/core/sim/actions";
 import { NOTE_LENGTH_MAX, noteError, NOTES_MAX } from "../../ui/screens/notes/noteLimits.ts";
 import type { Note } from "../../ui/screens/notes/notes.ts";
-import type { Checked } from "./runSchema.ts";
+import type { Checked } from "./parsed.ts";
 
 const isText = (value: unknown): boolean => typeof value === "string";
 const TEXT = customField(isText, "a string");

@@ -2,14 +2,9 @@ import { memo } from "react";
 import type { ReactNode } from "react";
 import { useView } from "../../pageContext.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
-import { Scene } from "../Scene.tsx";
+import { SceneFrame } from "../SceneFrame.tsx";
+import { WritesScene } from "../writes/WritesScene.tsx";
 
-const WRITES = {
-  spec: { kind: "writes" },
-  before: null,
-  earlier: [],
-  isAnswerHidden: false,
-} as const;
 /** Fits three lanes. */
 const HEIGHT_MIN = 150;
 
@@ -19,7 +14,11 @@ export const BoardLanes = memo(function BoardLanes(): ReactNode {
   const isSimulated = useView(({ realBrokers }) => realBrokers == null);
   return (
     <div className="board-lanes" ref={ref}>
-      {isSimulated && height >= HEIGHT_MIN ? <Scene {...WRITES} /> : null}
+      {isSimulated && height >= HEIGHT_MIN ? (
+        <SceneFrame kind="writes">
+          <WritesScene />
+        </SceneFrame>
+      ) : null}
     </div>
   );
 });

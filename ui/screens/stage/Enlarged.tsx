@@ -4,7 +4,7 @@ import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import { fitsRecords } from "../../scenes/board/layout.ts";
 import { Ring } from "../../scenes/cluster/Ring.tsx";
-import { wallScale } from "../../scenes/Scene.tsx";
+import { wallScale } from "../../scenes/SceneFrame.tsx";
 import { sceneBox, SceneBoxContext } from "../../scenes/sceneBox.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
 import { Subject } from "../lab/Subject.tsx";
