@@ -93,7 +93,7 @@ test("an author inserts and deletes an action, and the link keeps the rest", asy
   await expect(page.getByRole("dialog")).toContainText("have the script and all 3 notes");
   await page.keyboard.press("Escape");
   await button(page, "Keep it in the script").click();
-  await expect(panel(page)).toContainText("Check note 3.");
+  await expect(panel(page)).toContainText("Check note 3 after your change.");
   await expect(panel(page).getByRole("listitem")).toContainText("No longer applies");
   await page.getByRole("button", { name: /^Delete the action/ }).click();
   await expect(panel(page).getByRole("listitem")).toHaveCount(0);

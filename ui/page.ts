@@ -340,8 +340,8 @@ export type Intent =
   | { readonly kind: "switchBranch"; readonly name: string }
   /** Starts a branch in the past without an action. Later events stay on the old branch. */
   | { readonly kind: "fork" }
-  /** With `skipsNotes`, it undoes the last action even if a note was edited after it. */
-  | { readonly kind: "undo" | "redo"; readonly skipsNotes?: boolean }
+  /** With `ofLastAction`, it undoes the last action even if the script was edited after it. */
+  | { readonly kind: "undo" | "redo"; readonly ofLastAction?: boolean }
   | { readonly kind: "dismissToast" | "dismissProblem" };
 
 /** A record whose partition is chosen by its key. */

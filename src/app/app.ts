@@ -83,10 +83,10 @@ export class App implements PagePort {
       follow: (partition) => selector.follow(partition),
       share: (what) => void links.share(what),
       note: (intent) => void runner.editNotes(intent),
-      travel: (by, skipsNotes, inRun) => {
+      travel: (by, ofLastAction, inRun) => {
         const editor = runner.run?.notebook?.editor;
         if (editor === undefined) inRun();
-        else editor.travel(by, skipsNotes, inRun);
+        else editor.travel(by, ofLastAction, inRun);
       },
       applyTheme,
       showToast,

@@ -41,7 +41,7 @@ export interface IntentParts {
   readonly share: (what: ShareKind) => void;
   readonly note: (intent: NoteIntent) => void;
   /** Undoes or redoes an edit of the run's notes, or else calls `inRun`. */
-  readonly travel: (by: -1 | 1, skipsNotes: boolean, inRun: () => void) => void;
+  readonly travel: (by: -1 | 1, ofLastAction: boolean, inRun: () => void) => void;
   readonly applyTheme: (theme: PageState["theme"]) => void;
   readonly showToast: (toast: Toast) => void;
 }
@@ -135,8 +135,8 @@ function dispatch(intent: Intent, parts: IntentParts): void {
       // A step that is still playing would otherwise continue from the earlier state.
       if (isManual) playback.send({ type: "jump" });
       dropToast(store);
-      const { kind, skipsNotes = false } = intent;
-      return parts.travel(kind === "undo" ? -1 : 1, skipsNotes, () => player.jump({ kind }));
+      const { kind, ofLastAction = false } = intent;
+      return parts.travel(kind === "undo" ? -1 : 1, ofLastAction, () => player.jump({ kind }));
     }
 
     case "follow":

@@ -97,6 +97,15 @@ test("an action that was undone stays deleted when the change is kept", async ()
   expect(await linked()).toEqual({ faults: ["kill 2 at 6", "kill 3 at 7"], notes: NOTES });
 });
 
+test("the timeline's Undo takes back the last action, and not an inserted one", async () => {
+  await openLesson();
+  await actAt(7_000_000, { kind: "kill", node: 3 });
+  await send(KEEP);
+  expect(state().branch.others).toEqual([]);
+  await send({ kind: "undo", ofLastAction: true }, KEEP);
+  expect((await linked()).faults).toEqual(["kill 2 at 6", "kill 3 at 7"]);
+});
+
 test("a viewer's action forks the run, and the link stays that of the address bar", async () => {
   await openLesson();
   await actAt(7_000_000, { kind: "kill", node: 3 });

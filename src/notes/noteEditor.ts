@@ -120,12 +120,13 @@ export class NoteEditor {
   /** Call after each of the worker's frames, and once per animation frame. */
   update(): void {
     const { run, store, player } = this.#parts;
+    if (run.branch === null) return;
     if (this.#isRewriting) {
-      run.reportedSkipCount = run.branch!.skipped.length;
+      run.reportedSkipCount = run.branch.skipped.length;
       if (store.pending().playback.isActing) return;
       this.#isRewriting = false;
     }
-    if (run.branch !== this.#branch) this.#follow(run.branch!);
+    if (run.branch !== this.#branch) this.#follow(run.branch);
     const isReady = (): boolean => {
       const { mode, isActing } = store.pending().playback;
       return mode === "paused" ? player.isSettled() : !isActing;
@@ -171,17 +172,17 @@ export class NoteEditor {
     return false;
   }
 
-  /** Undoes or redoes an edit, or else calls `inRun`. With `skipsNotes`, a change to the notes stays. */
-  travel(by: -1 | 1, skipsNotes: boolean, inRun: () => void): void {
+  /** Undoes or redoes an edit, or else calls `inRun`. With `ofLastAction`, any other edit stays. */
+  travel(by: -1 | 1, ofLastAction: boolean, inRun: () => void): void {
     if (this.#versions.isEmpty) return inRun();
     this.#parts.player.finishMotion();
     this.#steps.push(() => {
       const [from, to] = [this.#versions.at(0)!, this.#versions.at(by)];
       // An action that is older than all versions has to return before they do.
       const isEarly = by > 0 && !this.#hasSameActions(from, this.#script);
-      if (to === undefined || this.#isOffScript || isEarly) inRun();
+      const isOther = ofLastAction && !isEqual(to?.actions, from.actions.slice(0, -1));
+      if (to === undefined || this.#isOffScript || isEarly || isOther) inRun();
       else if (!this.#hasSameActions(from, to)) this.#restoreActions(by);
-      else if (skipsNotes) inRun();
       else if (this.saveDraft()) this.#restoreNotes(by);
     });
     this.update();
@@ -189,7 +190,7 @@ export class NoteEditor {
 
   /** Shows the script's own branch, and keeps the one on screen. */
   returnToScript(toUs: number): void {
-    this.#rewrite(toUs, false);
+    this.#rewrite(toUs, null);
   }
 
   /** The script takes over a change after its last note, unless that cuts off later actions. */
@@ -222,7 +223,7 @@ export class NoteEditor {
   /** Makes the changes of the branch on screen part of the script, which keeps its later actions. */
   #keepBranch(): void {
     if (!this.#isOffScript) return;
-    const { actions } = this.#branch!.run;
+    const { actions } = this.#parts.run.branch!.run;
     const all = inTimeOrder([...actions, ...this.#cutOff(actions)]);
     this.#changeActions(all, "Your change is now part of the script.");
   }
@@ -239,8 +240,9 @@ export class NoteEditor {
       const [note] = withActions({ ...this.#script, notes: [draft.note] }, actions).notes;
       this.#draft = { ...draft, note: note! };
     }
-    this.#commit(withActions(this.#script, actions));
-    this.#rewrite(player.nowUs(), true);
+    const before = this.#script;
+    this.#commit(withActions(before, actions));
+    this.#rewrite(player.nowUs(), before.actions);
     this.#changed(-1, false);
     showToast(toast(confirmation, "", true));
   }
@@ -261,21 +263,21 @@ export class NoteEditor {
   }
 
   #restoreActions(by: -1 | 1): void {
-    const to = this.#versions.at(by)!;
-    const atUs = divergedAtUs(this.#script.actions, to.actions);
+    const [from, to] = [this.#script, this.#versions.at(by)!];
+    const atUs = divergedAtUs(from.actions, to.actions);
     this.#versions.move(by);
     this.#script = to;
     // In Manual mode, the last step is shown where it has come to rest.
-    this.#rewrite(by > 0 && atUs === to.actions.at(-1)?.atUs ? Infinity : atUs, true);
+    this.#rewrite(by > 0 && atUs === to.actions.at(-1)?.atUs ? Infinity : atUs, from.actions);
     this.#changed(-1, false);
     this.#parts.showToast(toast(`You ${by < 0 ? "undid" : "redid"} a change to the actions.`));
   }
 
-  #rewrite(toUs: number, replaces: boolean): void {
+  #rewrite(toUs: number, replaced: readonly Action[] | null): void {
     const { player, playback } = this.#parts;
     const untilUs = this.nearNotes.at(-1)?.atUs ?? 0;
     playback.send({ type: "jump" });
-    player.jump({ kind: "rewrite", actions: this.#script.actions, untilUs, toUs, replaces });
+    player.jump({ kind: "rewrite", actions: this.#script.actions, untilUs, toUs, replaced });
     this.#isRewriting = true;
     this.#isOffScript = false;
     this.#branch = null;

@@ -109,7 +109,7 @@ test("a link starts at its first note, and Back is the inverse of Forward", asyn
 test("Undo, a reload, a lesson and a second tab lose no note", async () => {
   const all = ["before", "after", "later"];
   await writeLesson();
-  await send({ kind: "undo", skipsNotes: true });
+  await send({ kind: "undo", ofLastAction: true });
   expect([state().notes!.phase, state().branch.others[0]!.name]).toEqual(["offScript", "A"]);
   await reload();
   await send();
@@ -132,15 +132,15 @@ test("an action in the past leaves the script, until a note joins the two", asyn
   await send({ kind: "switchBranch", name: "B" });
   await add({ text: "instead" });
   expect([texts(), isUp("n3")]).toEqual([["before", "after", "instead", "later"], false]);
-  await send({ kind: "switchBranch", name: "A" });
-  expect([texts()!.length, state().notes!.phase]).toEqual([4, "offScript"]);
+  await send({ kind: "undo" }, { kind: "undo" });
+  expect([texts(), isUp("n3")]).toEqual([["before", "after", "later"], true]);
 });
 
 test("the script returns after Undo has shortened its branch in Manual mode", async () => {
   await start("?scenario=paper-manual");
   await send(KILL, { kind: "finishMotion" });
   await add({ text: "down" });
-  await send({ kind: "undo", skipsNotes: true });
+  await send({ kind: "undo", ofLastAction: true });
   expect([state().notes!.phase, isUp("n2")]).toEqual(["offScript", true]);
   await send(move("retry"));
   expect([state().notes!.phase, isUp("n2")]).toEqual(["shown", false]);

@@ -1,6 +1,7 @@
 import { isEqual } from "@chronik/core/base";
 import type { Action } from "@chronik/core/sim";
 import { divergedActions } from "./branch.ts";
+import type { Branch } from "./branch.ts";
 import type { Branches } from "./branches.ts";
 import type { Playhead, Steps } from "./playhead.ts";
 import type { Replay } from "./replay.ts";
@@ -29,7 +30,7 @@ export class BranchEditor {
   }
 
   /** Makes the branch with these actions the current one. A live cluster's branch is never replaced. */
-  rewrite(actions: readonly Action[], replaces: boolean): void {
+  rewrite(actions: readonly Action[], replaced: readonly Action[] | null): void {
     const branches = this.#branches;
     const from = branches.current;
     const known = branches.all.find(({ run }) => isEqual(run.actions, actions));
@@ -38,9 +39,12 @@ export class BranchEditor {
       const atUs = Math.min(divergedAtUs(from.run.actions, actions), from.endUs);
       branches.fork(withIdentities(actions, from.run.actions), atUs, null);
     }
-    if (!replaces || known === from || from.isLive) return;
-    branches.drop(from);
-    if (known === undefined) branches.replace({ ...branches.current, name: from.name });
+    if (replaced === null) return;
+    const isReplaced = (one: Branch): boolean => one === from || isEqual(one.run.actions, replaced);
+    const dropped = branches.all.filter((one) => one !== known && !one.isLive && isReplaced(one));
+    for (const branch of dropped) branches.drop(branch);
+    if (known === undefined && dropped[0])
+      branches.replace({ ...branches.current, name: dropped[0].name });
   }
 
   /** Deletes the last action, and its branch if that action created it. */

@@ -81,8 +81,8 @@ export type Command =
       /** As for "open". */
       readonly untilUs: number;
       readonly toUs: number;
-      /** Whether that branch takes the place of the current one. */
-      readonly replaces: boolean;
+      /** Unless null, that branch takes the place of the current one, and of any with these actions. */
+      readonly replaced: readonly Action[] | null;
     }
   | { readonly kind: "switchBranch"; readonly name: string }
   /** Selects the object whose bytes subsequent frames include. */

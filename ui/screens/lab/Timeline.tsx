@@ -87,7 +87,7 @@ function ActionLine({ line }: { readonly line: TimelineLineView }): ReactNode {
         <button
           type="button"
           className="timeline-undo"
-          onClick={() => dispatch({ kind: "undo", skipsNotes: true })}
+          onClick={() => dispatch({ kind: "undo", ofLastAction: true })}
         >
           Undo
         </button>

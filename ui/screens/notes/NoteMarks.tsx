@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import type { RunScale } from "../../controls/time/runScale.ts";
 import { usePage, useView } from "../../pageContext.ts";
+import { hasTag } from "../../script.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
 import type { Note } from "./notes.ts";
 import "./notes.css";
@@ -11,8 +12,11 @@ const MARK_PX = 24;
 export function NoteMarks({ scale }: { readonly scale: RunScale }): ReactNode {
   const { dispatch } = usePage();
   const notes = useView((state) => state.notes);
-  if (notes == null || (notes.isCaption && !notes.isClosed)) return null;
-  const { list, phase, isClosed } = notes;
+  const isShown = useView((state) => hasTag(state, "shown"));
+  // On a fork, the numbers would cover the name of the branch that they belong to.
+  const isOffScript = useView((state) => hasTag(state, "offScript"));
+  if (notes == null || ((notes.isCaption || isOffScript) && !notes.isClosed)) return null;
+  const { list, isClosed } = notes;
   const lefts = markLefts(list, scale);
   return list.map(({ atUs }, index) => (
     <button
@@ -21,7 +25,7 @@ export function NoteMarks({ scale }: { readonly scale: RunScale }): ReactNode {
       className="note-mark"
       style={{ left: lefts[index] }}
       aria-label={`Note ${index + 1}, at ${formatSeconds(atUs)}`}
-      aria-current={index === notes.at && phase === "shown" && !isClosed ? "step" : undefined}
+      aria-current={index === notes.at && isShown && !isClosed ? "step" : undefined}
       onClick={() => dispatch({ kind: "note", intent: { kind: "open", index } })}
     >
       <span>{index + 1}</span>

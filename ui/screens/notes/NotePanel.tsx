@@ -96,9 +96,11 @@ function Shown({ notes }: NotesProps): ReactNode {
       {canEdit ? <ActionList actions={notes.actions} /> : null}
       {canEdit && unchecked.length > 0 ? (
         <p className="note-remark">
-          An earlier action has changed. Check {unchecked.length === 1 ? "note" : "notes"}{" "}
-          {unchecked.map((index) => index + 1).join(", ")}.{" "}
-          <Link onPress={() => dispatch({ kind: "note", intent: { kind: "confirm" } })}>Done</Link>
+          Check {unchecked.length === 1 ? "note" : "notes"}{" "}
+          {unchecked.map((index) => index + 1).join(", ")} after your change.{" "}
+          <Link onPress={() => dispatch({ kind: "note", intent: { kind: "confirm" } })}>
+            Mark as checked
+          </Link>
         </p>
       ) : null}
       {isKept || isCaption || !canEdit ? null : (
