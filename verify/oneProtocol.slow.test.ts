@@ -97,7 +97,7 @@ function shown(name: string, value: unknown): string {
   if (typeof value === "function" || IDENTITIES.includes(name)) return "set";
   if (typeof value === "object") return isEmpty(value) ? "empty" : "set";
   const isAmount = TIME_OR_SIZE.test(name) && typeof value === "number";
-  return isAmount && value > 0 && value < Infinity ? SOME : String(value as string);
+  return isAmount && value > 0 && value < Infinity ? SOME : `${value as number | string | boolean}`;
 }
 
 /** The process adds only `host`, `responseMemory` and the operator's settings. */
