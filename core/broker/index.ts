@@ -68,12 +68,11 @@ export type { Damage } from "./storage/recover.ts";
 export type {
   EpochEnd,
   EpochStart,
-  HeldBatch,
   LogRead,
   ReplicaLog,
-  StoredBatch,
   TombstoneRemoval,
 } from "./replicas/replicaLog.ts";
+export type { HeldBatch, StoredBatch } from "./replicas/storedBatch.ts";
 export type { SequencedBatch } from "./replicas/sequencedBatch.ts";
 export type { AbortedTransaction } from "./replicas/transactionIndex.ts";
 export type { Marker } from "../wire/recordBatch.ts";

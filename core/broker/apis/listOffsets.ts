@@ -7,7 +7,8 @@ import type {
   ListOffsetsRequest,
 } from "../../wire/index.ts";
 import type { Origin } from "../outbox.ts";
-import type { ReplicaLog, StoredBatch } from "../replicas/replicaLog.ts";
+import type { ReplicaLog } from "../replicas/replicaLog.ts";
+import type { StoredBatch } from "../replicas/storedBatch.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
 import { distinctPartitions } from "./partitions/distinctPartitions.ts";
 import { ledLogFor, READ_COMMITTED } from "./partitions/ledLog.ts";

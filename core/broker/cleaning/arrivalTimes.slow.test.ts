@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { offset } from "../../base/ids.ts";
 import { readBatchHeader } from "../../wire/index.ts";
-import { ReplicaLog, storedBatch } from "../replicas/replicaLog.ts";
+import { ReplicaLog } from "../replicas/replicaLog.ts";
+import { storedBatch } from "../replicas/storedBatch.ts";
 import { batchAt } from "../segments/testing/replicasUnderTest.ts";
 import { CleanedTopic, DAY_MS } from "../testing/cleanedTopic.ts";
 import { ArrivalTimes } from "./arrivalTimes.ts";

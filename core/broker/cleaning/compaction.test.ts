@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { offset } from "../../base/ids.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import { decodeRecordBatch, encodeRecordBatch, readBatchHeader } from "../../wire/index.ts";
-import { ReplicaLog, storedBatch } from "../replicas/replicaLog.ts";
+import { ReplicaLog } from "../replicas/replicaLog.ts";
+import { storedBatch } from "../replicas/storedBatch.ts";
 import { Compaction } from "./compaction.ts";
 import { Tombstones } from "./tombstones.ts";
 

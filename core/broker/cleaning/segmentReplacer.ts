@@ -5,7 +5,7 @@ import { encodeCompactedBatch } from "../../wire/compactedBatch.ts";
 import { diskFailure } from "../outbox.ts";
 import type { DiskStep, DiskUser } from "../outbox.ts";
 import type { PartitionFile } from "../replicas/flushedPart.ts";
-import { headerOf, storedBatch } from "../replicas/replicaLog.ts";
+import { headerOf, storedBatch } from "../replicas/storedBatch.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import { checkpointFileName, encodeCheckpoint } from "../segments/compactionCheckpoint.ts";
 import {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { nodeId } from "../../base/ids.ts";
 import { encodePeerMessage, decodePeerMessage } from "../network/peerCodec.ts";
 import type { PeerMessage } from "../io.ts";
-import { headerOf } from "../replicas/replicaLog.ts";
+import { headerOf } from "../replicas/storedBatch.ts";
 import { responseTo } from "../testing/clusterRequests.ts";
 import { testProducer } from "../testing/transactionalTopic.ts";
 import { LaggingMember, PIECE_BYTES, pieceIn } from "./testing/laggingMember.ts";

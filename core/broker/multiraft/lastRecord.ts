@@ -3,7 +3,7 @@ import { utf8Decode } from "../../base/utf8.ts";
 import { decodeRecordBatch, isControl } from "../../wire/recordBatch.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { ReadValue } from "../consensus/metadataRead.ts";
-import { headerOf } from "../replicas/replicaLog.ts";
+import { headerOf } from "../replicas/storedBatch.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
 import type { PartitionState } from "./partitionState.ts";
 

@@ -1,7 +1,9 @@
 import { assert } from "../../base/assert.ts";
 import { splitBatches } from "../../wire/index.ts";
-import { FIRST_OFFSET, headerOf, isCompacted, storedBatch } from "../replicas/replicaLog.ts";
-import type { HeldBatch, ReplicaLog } from "../replicas/replicaLog.ts";
+import { FIRST_OFFSET } from "../replicas/replicaLog.ts";
+import { headerOf, isCompacted, storedBatch } from "../replicas/storedBatch.ts";
+import type { ReplicaLog } from "../replicas/replicaLog.ts";
+import type { HeldBatch } from "../replicas/storedBatch.ts";
 import { encodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
 import type { PartitionSnapshot } from "../storage/partitionSnapshot.ts";
 

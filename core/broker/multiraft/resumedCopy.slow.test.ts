@@ -3,7 +3,7 @@ import { nodeId } from "../../base/ids.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { PeerMessage } from "../io.ts";
 import { decodePeerMessage, encodePeerMessage } from "../network/peerCodec.ts";
-import { headerOf } from "../replicas/replicaLog.ts";
+import { headerOf } from "../replicas/storedBatch.ts";
 import { responseTo } from "../testing/clusterRequests.ts";
 import { testProducer } from "../testing/transactionalTopic.ts";
 import { LaggingMember, pieceIn } from "./testing/laggingMember.ts";

@@ -2,7 +2,7 @@ import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import { splitBatches } from "../../wire/index.ts";
-import { headerOf } from "../replicas/replicaLog.ts";
+import { headerOf } from "../replicas/storedBatch.ts";
 import type { ReplicaLog, TombstoneRemoval } from "../replicas/replicaLog.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
 

@@ -11,7 +11,8 @@ import { batchOf, produceResult, TestCluster } from "../testing/testCluster.ts";
 import { IsrKeeper } from "./isr.ts";
 import { LedPartition } from "./ledPartition.ts";
 import { PartitionChanges } from "./partitionChanges.ts";
-import { ReplicaLog, storedBatch } from "./replicaLog.ts";
+import { ReplicaLog } from "./replicaLog.ts";
+import { storedBatch } from "./storedBatch.ts";
 
 function createCluster(config = {}): TestCluster {
   const cluster = new TestCluster(3, config);

@@ -5,7 +5,7 @@ import type { Offset } from "../../base/ids.ts";
 import { scaled } from "../../base/testScale.contract.ts";
 import { joinFlushed } from "../segments/joinedBatches.ts";
 import { FIRST_OFFSET, ReplicaLog } from "./replicaLog.ts";
-import type { StoredBatch } from "./replicaLog.ts";
+import type { StoredBatch } from "./storedBatch.ts";
 import { indexOf } from "./transactionIndex.ts";
 
 const KINDS = ["idempotent", "data", "data", "commit", "abort"] as const;

@@ -6,8 +6,10 @@ import type { BatchHeader } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { BrokerContext, PartitionsContext } from "../context.ts";
 import type { LedPartition } from "./ledPartition.ts";
-import { FIRST_OFFSET, storedBatch } from "./replicaLog.ts";
-import type { HeldBatch, ReplicaLog } from "./replicaLog.ts";
+import { FIRST_OFFSET } from "./replicaLog.ts";
+import { storedBatch } from "./storedBatch.ts";
+import type { ReplicaLog } from "./replicaLog.ts";
+import type { HeldBatch } from "./storedBatch.ts";
 
 /** For smaller batches, rereading the bytes is no slower than reusing their checksum. */
 const CHECKED_BYTES_MIN = 2_048;

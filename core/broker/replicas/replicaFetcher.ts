@@ -11,7 +11,8 @@ import { waitsPerFullFetch } from "../../wire/fullFetches.ts";
 import type { Busy } from "./partitionChanges.ts";
 import type { FollowedPartition } from "./partitions.ts";
 import { appendToReplica, restartReplica, truncateReplica } from "./replica.ts";
-import { FIRST_OFFSET, storedBatch } from "./replicaLog.ts";
+import { FIRST_OFFSET } from "./replicaLog.ts";
+import { storedBatch } from "./storedBatch.ts";
 import type { ReplicaLog } from "./replicaLog.ts";
 
 /** The leader's latest epoch that does not exceed the follower's, and where it ends in the leader's log. */

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { leaderEpoch, offset } from "../../base/ids.ts";
 import { encodeRecordBatch, readBatchHeader } from "../../wire/index.ts";
-import { ReplicaLog, storedBatch } from "./replicaLog.ts";
-import type { StoredBatch } from "./replicaLog.ts";
+import { ReplicaLog } from "./replicaLog.ts";
+import { storedBatch } from "./storedBatch.ts";
+import type { StoredBatch } from "./storedBatch.ts";
 
 const PLAIN: StoredBatch = {
   baseOffset: offset(0),

@@ -12,7 +12,8 @@ import { encodeMarker } from "../../wire/recordBatch.ts";
 import { entryOf } from "../segments/joinedBatches.ts";
 import { packed } from "../segments/producerBatches.ts";
 import { ProducerStates } from "./producerStates.ts";
-import { FIRST_OFFSET, ReplicaLog, storedBatch } from "./replicaLog.ts";
+import { FIRST_OFFSET, ReplicaLog } from "./replicaLog.ts";
+import { storedBatch } from "./storedBatch.ts";
 
 const PLACE = { baseOffset: 0, leaderEpoch: 0, firstTimestampMs: 0 };
 

@@ -3,7 +3,8 @@ import { offset } from "../../base/ids.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import { CRASH_OUTCOMES, KEEPS_ALL } from "../../wal/testing/crashOutcomes.ts";
 import { encodeRecordBatch, readBatchHeader } from "../../wire/index.ts";
-import { ReplicaLog, storedBatch } from "../replicas/replicaLog.ts";
+import { ReplicaLog } from "../replicas/replicaLog.ts";
+import { storedBatch } from "../replicas/storedBatch.ts";
 import { batchAt, idOf, ReplicasUnderTest } from "./testing/replicasUnderTest.ts";
 import { booted } from "../testing/clusterRequests.ts";
 import {

@@ -1,7 +1,8 @@
 import { assert } from "../../base/assert.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import type { DiskStep, DiskUser } from "../outbox.ts";
-import type { HeldBatch, ReplicaLog } from "../replicas/replicaLog.ts";
+import type { ReplicaLog } from "../replicas/replicaLog.ts";
+import type { HeldBatch } from "../replicas/storedBatch.ts";
 import { indexEntriesOf } from "./joinedBatches.ts";
 import { encodeIndexEntries, encodeIndexHeader, indexFileName } from "./segmentIndexFile.ts";
 

@@ -5,7 +5,7 @@ import type { Steps } from "../../base/steps.ts";
 import { listedFile } from "../../wal/disk.ts";
 import type { DiskImage, PartedImage } from "../../wal/disk.ts";
 import { BATCH_HEADER_BYTES } from "../../wire/index.ts";
-import type { HeldBatch, StoredBatch } from "../replicas/replicaLog.ts";
+import type { HeldBatch, StoredBatch } from "../replicas/storedBatch.ts";
 import { indexEntriesOf } from "./joinedBatches.ts";
 import { openBatches } from "./sealedBatches.ts";
 import { HEADER_BYTES_MAX } from "./segmentFile.ts";

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { offset } from "../../base/ids.ts";
 import { readBatchHeader } from "../../wire/index.ts";
-import { ReplicaLog, storedBatch, withoutBytes } from "../replicas/replicaLog.ts";
+import { ReplicaLog } from "../replicas/replicaLog.ts";
+import { storedBatch, withoutBytes } from "../replicas/storedBatch.ts";
 import { joinFlushed } from "./joinedBatches.ts";
 import { ReplicasUnderTest } from "./testing/replicasUnderTest.ts";
 

@@ -5,7 +5,8 @@ import type { Offset } from "../../base/ids.ts";
 import { sum } from "../../base/numbers.ts";
 import { BATCHES_KEPT, isMarker, sequencedPart } from "../replicas/producerStates.ts";
 import type { SequencedBatch } from "../replicas/sequencedBatch.ts";
-import type { HeldBatch, ReplicaLog, StoredBatch } from "../replicas/replicaLog.ts";
+import type { ReplicaLog } from "../replicas/replicaLog.ts";
+import type { HeldBatch, StoredBatch } from "../replicas/storedBatch.ts";
 import { packed } from "./producerBatches.ts";
 import type { IndexEntry } from "./segmentIndexFile.ts";
 

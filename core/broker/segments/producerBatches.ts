@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter } from "../../base/bytes.ts";
 import { offset } from "../../base/ids.ts";
-import type { StoredBatch } from "../replicas/replicaLog.ts";
+import type { StoredBatch } from "../replicas/storedBatch.ts";
 import type { SequencedBatch } from "../replicas/sequencedBatch.ts";
 import { hasTransaction, readTransaction, writeTransaction } from "./transactionField.ts";
 

@@ -1,8 +1,8 @@
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import { validateStoredBatch } from "../../wire/index.ts";
-import { storedBatch } from "../replicas/replicaLog.ts";
-import type { HeldBatch } from "../replicas/replicaLog.ts";
+import { storedBatch } from "../replicas/storedBatch.ts";
+import type { HeldBatch } from "../replicas/storedBatch.ts";
 import { openSealedBatch } from "./segmentFile.ts";
 
 /** Unsealed batches read from a segment. */

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { offset } from "../../base/ids.ts";
 import type { DiskOperation } from "../../wal/disk.ts";
 import { readBatchHeader } from "../../wire/index.ts";
-import { storedBatch } from "../replicas/replicaLog.ts";
+import { storedBatch } from "../replicas/storedBatch.ts";
 import { batchAt, ReplicasUnderTest } from "./testing/replicasUnderTest.ts";
 
 const NEVER = 1_000_000;

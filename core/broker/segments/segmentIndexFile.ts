@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, joinBytes } from "../../base/bytes.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { leaderEpoch, offset } from "../../base/ids.ts";
 import type { SequencedBatch } from "../replicas/sequencedBatch.ts";
-import type { StoredBatch } from "../replicas/replicaLog.ts";
+import type { StoredBatch } from "../replicas/storedBatch.ts";
 import { BATCH_HEADER_BYTES } from "../../wire/index.ts";
 import { packed, readProducers, writeProducers } from "./producerBatches.ts";
 import { sealBatch } from "./segmentFile.ts";

@@ -3,7 +3,8 @@ import { joinBytes } from "../../base/bytes.ts";
 import { offset } from "../../base/ids.ts";
 import { encodeCompactedBatch } from "../../wire/compactedBatch.ts";
 import { readBatchHeader } from "../../wire/index.ts";
-import { ReplicaLog, storedBatch } from "../replicas/replicaLog.ts";
+import { ReplicaLog } from "../replicas/replicaLog.ts";
+import { storedBatch } from "../replicas/storedBatch.ts";
 import { SegmentReader } from "./segmentReader.ts";
 import { batchAt, sealed } from "./testing/replicasUnderTest.ts";
 

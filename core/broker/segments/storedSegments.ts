@@ -6,7 +6,7 @@ import type { Steps } from "../../base/steps.ts";
 import type { DiskImage } from "../../wal/disk.ts";
 import type { PartitionFile } from "../replicas/flushedPart.ts";
 import { staysInMemory } from "../replicas/internalTopic.ts";
-import type { StoredBatch } from "../replicas/replicaLog.ts";
+import type { StoredBatch } from "../replicas/storedBatch.ts";
 import {
   groupOfFileName,
   isFirstFile,

@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { offset, term } from "../../base/ids.ts";
 import type { Ready } from "../../raft/index.ts";
 import { ReplicaLog } from "../replicas/replicaLog.ts";
-import type { HeldBatch } from "../replicas/replicaLog.ts";
+import type { HeldBatch } from "../replicas/storedBatch.ts";
 import { CleanedTopic } from "../testing/cleanedTopic.ts";
 import { WalStorage } from "./walStorage.ts";
 

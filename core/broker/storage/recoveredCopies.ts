@@ -7,7 +7,8 @@ import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import type { MemoryStorage } from "../../raft/index.ts";
 import type { DiskImage } from "../../wal/disk.ts";
 import { splitBatches } from "../../wire/index.ts";
-import { FIRST_OFFSET, headerOf, ReplicaLog } from "../replicas/replicaLog.ts";
+import { FIRST_OFFSET, ReplicaLog } from "../replicas/replicaLog.ts";
+import { headerOf } from "../replicas/storedBatch.ts";
 import type { SequencedBatch } from "../replicas/sequencedBatch.ts";
 import {
   baseOffsetOfFileName,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { offset } from "../../base/ids.ts";
 import { utf8Encode } from "../../base/utf8.ts";
-import { storedBatch } from "../../broker/replicas/replicaLog.ts";
+import { storedBatch } from "../../broker/replicas/storedBatch.ts";
 import type { OtherOptions } from "../../metadata/otherOptionChanges.ts";
 import { encodeRecordBatch, stampBatch } from "../../wire/index.ts";
 import type { DeleteRecordsRequest } from "../../wire/index.ts";

@@ -1,6 +1,6 @@
 import type { LeaderEpoch, NodeId, Offset } from "../../base/ids.ts";
 import { NO_NODE } from "../../base/ids.ts";
-import { withoutBytes } from "../../broker/replicas/replicaLog.ts";
+import { withoutBytes } from "../../broker/replicas/storedBatch.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import { electableOf } from "../../metadata/eligible.ts";
 import type { PartitionKey, PartitionMetadata } from "../../metadata/clusterMetadata.ts";

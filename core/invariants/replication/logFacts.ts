@@ -1,6 +1,6 @@
 /** The facts that follow from a replica's batches alone, without the indexes that the broker derives from them. */
 import type { Broker, ReplicaLog } from "../../broker/index.ts";
-import type { StoredBatch } from "../../broker/replicas/replicaLog.ts";
+import type { StoredBatch } from "../../broker/replicas/storedBatch.ts";
 import type { PartitionKey } from "../../metadata/index.ts";
 import { ErrorCode, errorName, readBatchHeader, splitBatches } from "../../wire/index.ts";
 import type { BatchHeader, FetchPartition } from "../../wire/index.ts";

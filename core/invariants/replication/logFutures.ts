@@ -6,7 +6,7 @@ import { leaderEpoch, offset } from "../../base/ids.ts";
 import { endOfEpochIn } from "../../broker/apis/partitions/ledLog.ts";
 import type { ReplicaLog } from "../../broker/index.ts";
 import { FlushedPart } from "../../broker/replicas/flushedPart.ts";
-import type { StoredBatch } from "../../broker/replicas/replicaLog.ts";
+import type { StoredBatch } from "../../broker/replicas/storedBatch.ts";
 import { pick, weighted } from "../../base/chance.ts";
 import type { Chance } from "../../base/chance.ts";
 import type { Rule } from "../checker.ts";

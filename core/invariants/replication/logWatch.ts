@@ -1,6 +1,6 @@
 import type { Broker, ReplicaLog } from "../../broker/index.ts";
 import { isInternalTopic } from "../../broker/replicas/internalTopic.ts";
-import type { StoredBatch } from "../../broker/replicas/replicaLog.ts";
+import type { StoredBatch } from "../../broker/replicas/storedBatch.ts";
 import { readBatchHeader } from "../../wire/index.ts";
 import type { Chance } from "../../base/chance.ts";
 import type { Disk } from "../../machines/disk/disk.ts";

@@ -1,7 +1,7 @@
 import { leaderEpoch, offset } from "../../base/ids.ts";
 import type { PartitionFile } from "../../broker/replicas/flushedPart.ts";
 import { FIRST_OFFSET, ReplicaLog } from "../../broker/replicas/replicaLog.ts";
-import type { StoredBatch } from "../../broker/replicas/replicaLog.ts";
+import type { StoredBatch } from "../../broker/replicas/storedBatch.ts";
 import { joinFlushed } from "../../broker/segments/joinedBatches.ts";
 import { pick } from "../../base/chance.ts";
 import type { Chance } from "../../base/chance.ts";

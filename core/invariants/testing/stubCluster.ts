@@ -1,7 +1,7 @@
 import { index, leaderEpoch, nodeId, offset, partitionEpoch } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { partitionFixture, topicFixture } from "../../broker/testing/fixtures.ts";
-import { storedBatch } from "../../broker/replicas/replicaLog.ts";
+import { storedBatch } from "../../broker/replicas/storedBatch.ts";
 import { EMPTY_METADATA, partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/clusterMetadata.ts";
 import type { OtherOptions } from "../../metadata/otherOptionChanges.ts";

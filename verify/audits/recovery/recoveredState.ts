@@ -2,7 +2,7 @@
 import { equalBytes, NO_BYTES } from "../../../core/base/bytes.ts";
 import { index } from "../../../core/base/ids.ts";
 import type { Broker, ReplicaLog } from "../../../core/broker/index.ts";
-import type { StoredBatch } from "../../../core/broker/replicas/replicaLog.ts";
+import type { StoredBatch } from "../../../core/broker/replicas/storedBatch.ts";
 import type { SequencedBatch } from "../../../core/broker/replicas/sequencedBatch.ts";
 import { decodePartitionSnapshot } from "../../../core/broker/storage/partitionSnapshot.ts";
 import type { Recovered } from "../../../core/broker/storage/recover.ts";

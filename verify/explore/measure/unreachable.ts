@@ -50,7 +50,7 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
   ],
   "Only other releases or programs write such files.": [
     "wal/recordFormat.ts",
-    "broker/replicas/replicaLog.ts#storedBatch",
+    "broker/replicas/storedBatch.ts#storedBatch",
   ],
   "Only other releases write such records, because no client can write to an internal topic.": [
     "broker/groups/consumer/records.ts",

@@ -1,7 +1,8 @@
 import type { LeaderEpoch, Offset } from "../../../base/ids.ts";
 import { readBatchHeader, splitBatches } from "../../../wire/index.ts";
 import type { BatchDecoded, BatchRecord } from "../../../wire/index.ts";
-import type { ReplicaLog, StoredBatch } from "../../replicas/replicaLog.ts";
+import type { ReplicaLog } from "../../replicas/replicaLog.ts";
+import type { StoredBatch } from "../../replicas/storedBatch.ts";
 
 export interface FoundRecord extends Pick<BatchRecord, "offset" | "timestampMs"> {
   readonly leaderEpoch: LeaderEpoch;

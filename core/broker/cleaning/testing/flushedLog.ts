@@ -1,6 +1,7 @@
 import { offset } from "../../../base/ids.ts";
 import { encodeRecordBatch, readBatchHeader } from "../../../wire/index.ts";
-import { ReplicaLog, storedBatch } from "../../replicas/replicaLog.ts";
+import { ReplicaLog } from "../../replicas/replicaLog.ts";
+import { storedBatch } from "../../replicas/storedBatch.ts";
 
 /** A committed log with one record in each segment. A segment is named after its offset. */
 export function flushedLog(count: number): ReplicaLog {
