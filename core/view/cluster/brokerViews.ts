@@ -169,7 +169,7 @@ export class BrokerViews {
       lookups: scene.context.lookups.map((lookup) => cached(this.#lookups, lookup, lookupView)),
       losses,
       ...(duplicates.length > 0 && { duplicates }),
-      sent: this.#sent.of(history, losses),
+      sent: this.#sent.of(world, losses),
       readBacks: this.#readBacks.of(history),
       partitionDetails: this.#details.of(drawn, world),
       groups: groupViews(processes, scene.partitions, this.#commits),

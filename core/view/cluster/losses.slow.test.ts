@@ -63,6 +63,14 @@ test("the records of a deleted topic are not missing from its successor", () => 
   expect(play(script).view.losses).toEqual([]);
 });
 
+test("a record with acks=0 is lost as soon as a stale leader appends it", () => {
+  const { lost, view } = play(`${send()}; cut n1; run 4s; ${send("acks=0 node=n1")}`);
+  expect(lost).toEqual([false, true]);
+  expect(view.sent.map(({ copies }) => copies)).toEqual(
+    [0, 1].map((offset) => [{ offset, leaderEpoch: 0 }]),
+  );
+});
+
 test("a forwarded record with acks=0 is not lost", () => {
   const { lost } = play(`${send("acks=0 node=n2")}; run 3s`, { cluster: "forwardProduce=true" });
   expect(lost).toEqual([false]);

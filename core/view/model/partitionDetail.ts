@@ -20,6 +20,8 @@ export interface SentRecordView {
   /** Whether `error` is a Kafka error name. */
   readonly isRejected: boolean;
   readonly offset: number | null;
+  /** Where leaders have appended the record, even if it has since been lost there. */
+  readonly copies: readonly Pick<RecordView, "offset" | "leaderEpoch">[];
   /** The time from the first attempt to the acknowledgment. */
   readonly tookUs: number | null;
   /** The sequence number of an idempotent record, which every retry repeats; otherwise null. */

@@ -49,7 +49,7 @@ const isLedBy = (node: string, { leader, leaderAlive }: PartitionView): boolean 
 
 /** Null if the view does not show what every running replica has at the record's offset. */
 function runningCopies(
-  { offset, key, value }: SentRecordView,
+  { offset, copies }: SentRecordView,
   { mode, replicaLogs }: PartitionView,
 ): number | null {
   // A Raft follower holds a record in its Raft log before its replica shows it.
@@ -58,5 +58,9 @@ function runningCopies(
     .filter((log) => log.alive && log.logStartOffset <= offset && offset < log.logEndOffset)
     .map(({ records }) => records.find((one) => one.offset === offset));
   if (found.includes(undefined)) return null;
-  return found.filter((one) => one?.key === key && one.value === value).length;
+  const epochs = copies.filter((copy) => copy.offset === offset).map((copy) => copy.leaderEpoch);
+  // The record may be older than the history that is kept.
+  return epochs.length === 0
+    ? null
+    : found.filter((one) => epochs.includes(one!.leaderEpoch)).length;
 }

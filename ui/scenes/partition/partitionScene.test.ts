@@ -17,6 +17,8 @@ const recordsOf = (keys: string, first = 0) =>
     .split("")
     .map((key, at) => ({ offset: first + at, leaderEpoch: 0, key, value: key, durable: true }));
 
+const copiesAt = (...offsets: number[]) => offsets.map((offset) => ({ offset, leaderEpoch: 0 }));
+
 const sentOf = (key: string, changes: object = {}) => ({
   id: key.charCodeAt(0),
   partition: NAME,
@@ -29,6 +31,7 @@ const sentOf = (key: string, changes: object = {}) => ({
   attemptAtUs: 0,
   error: null,
   offset: 0,
+  copies: copiesAt("ab".indexOf(key)),
   tookUs: 1,
   sequence: null,
   ...changes,
@@ -225,17 +228,31 @@ test.each([
 ])("a repeated record is a duplicate only if it was retried (%i attempts)", (attempts, notes) => {
   const world = worldOf([["aa", "leader"]], {
     partition: { highWatermark: 2 },
-    world: { sent: [sentOf("a", { attempts })] },
+    world: { sent: [sentOf("a", { attempts, copies: copiesAt(0, 1).slice(0, attempts) })] },
   });
   expect(pictureOf(world).replicas[0]?.cells.map(({ note }) => note)).toEqual(notes);
 });
 
-test("an acks=0 record is lost as soon as the new partition leader lacks it", () => {
-  const world = { sent: [sentOf("b", { state: "sent", acks: "0" })] };
-  const lookWith = (...given: Given[]) =>
-    pictureOf(worldOf(given, { world })).producer.records[0]?.look;
-  expect(lookWith(["ab", "leader"], ["a", "inIsr"])).toBe("pale");
-  expect(lookWith(["ab", "outOfIsr"], ["a", "leader"])).toBe("lost");
+test("records with the same key and value are told apart", () => {
+  const first = sentOf("a", { state: "sent", acks: "0" });
+  const retried = sentOf("a", { id: 2, attempts: 2, copies: copiesAt(1, 2) });
+  const world = worldOf([["aaa", "leader"]], {
+    partition: { highWatermark: 3 },
+    world: { sent: [first, retried] },
+  });
+  expect(pictureOf(world).replicas[0]?.cells.map(({ note }) => note)).toEqual([
+    "",
+    "",
+    "duplicate",
+  ]);
+  const behind = worldOf(
+    [
+      ["aa", "outOfIsr"],
+      ["a", "leader"],
+    ],
+    { world: { sent: [first] } },
+  );
+  expect(pictureOf(behind).producer.records[0]?.look).toBe("pale");
 });
 
 test("a consumer at the high watermark names the records that it cannot read", () => {

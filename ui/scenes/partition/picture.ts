@@ -1,4 +1,4 @@
-import type { RecordView, ReplicaLogView, WorldView } from "@chronik/core/view";
+import type { RecordView, ReplicaLogView, SentRecordView, WorldView } from "@chronik/core/view";
 import type { CellLook } from "../marks/Cell.tsx";
 import type { Tone } from "../marks/paint.ts";
 import { shortNames } from "../marks/shortNames.ts";
@@ -88,16 +88,21 @@ export function recordPicture({ key, value }: Keyed, look: CellLook, focus: Focu
 export const recordMark = ({ key }: Pick<Keyed, "key">): string | undefined =>
   /^\w+$/.test(key) ? `record:${key}` : undefined;
 
+/** A record at an offset. A consumer does not report the leader epoch. */
+export type Placed = Keyed & Pick<RecordView, "offset"> & Partial<Pick<RecordView, "leaderEpoch">>;
+
 /** Compares values by prefix, because a consumer reports generated values without their padding. */
-export const isSameRecord = (logged: Keyed, other: Keyed): boolean =>
+export const isSameRecord = (logged: Placed, other: Placed): boolean =>
+  logged.offset === other.offset &&
+  (logged.leaderEpoch ?? other.leaderEpoch) === (other.leaderEpoch ?? logged.leaderEpoch) &&
   logged.key === other.key &&
   (logged.value === other.value || logged.value.startsWith(`${other.value}.`));
 
+export const isCopyOf = (logged: Placed, { key, value, copies }: SentRecordView): boolean =>
+  copies.some((copy) => isSameRecord(logged, { key, value, ...copy }));
+
 /** Whether a log is known not to have the record. Older records are not in the view. */
-export function lacks(
-  { records, logEndOffset }: ReplicaLogView,
-  record: Pick<RecordView, "offset" | "key" | "value">,
-): boolean {
+export function lacks({ records, logEndOffset }: ReplicaLogView, record: Placed): boolean {
   const logged = records.find(({ offset }) => offset === record.offset);
   return logged === undefined ? record.offset >= logEndOffset : !isSameRecord(logged, record);
 }

@@ -4,7 +4,7 @@ import { partitionOfKey } from "@chronik/core/view/parts";
 import { countText } from "../../shared/countText.ts";
 import { spanText } from "../../shared/timeText.ts";
 import { nextRecord } from "./nextRecord.ts";
-import { isSameRecord, lacks, phrase, recordPicture } from "./picture.ts";
+import { isCopyOf, phrase, recordPicture } from "./picture.ts";
 import type { Focus, Phrase, RecordPicture, Why } from "./picture.ts";
 
 /** The client that sends the user's records. */
@@ -100,8 +100,7 @@ interface Context {
 }
 
 function sentPicture(record: SentRecordView, context: Context): SentPicture {
-  const isLost =
-    (record.isLost || isStranded(record, context.world)) && !context.focus.hides("lost");
+  const isLost = record.isLost && !context.focus.hides("lost");
   const isDone = record.state === "acknowledged" || record.state === "sent";
   const look = isLost ? "lost" : isDone ? "pale" : "empty";
   const where = context.partitions.length > 1 ? record.partition : `offset ${record.offset}`;
@@ -119,21 +118,6 @@ function sentPicture(record: SentRecordView, context: Context): SentPicture {
         : { subject: `request:${request.id}`, fact: `Record ${record.key}: ${fate.texts[0]}` },
     detail: recordDetail(record, context) ?? hashDetail(record, context),
   };
-}
-
-/** An acks=0 record that reached only a replaced leader. The view reports it later, since it has no offset. */
-function isStranded(record: SentRecordView, { partitions }: WorldView): boolean {
-  const logs = partitions[record.partition]?.replicaLogs ?? [];
-  const leader = logs.find(({ role }) => role === "leader");
-  const written = logs
-    .find(({ node }) => node === record.to)
-    ?.records.findLast((logged) => isSameRecord(logged, record));
-  return (
-    record.state === "sent" &&
-    leader !== undefined &&
-    written !== undefined &&
-    lacks(leader, written)
-  );
 }
 
 function fateOf(record: SentRecordView, isLost: boolean, where: string): Phrase {
@@ -202,11 +186,10 @@ function hashDetail(
 }
 
 /** The number of times a retried record is in the partition leader's log. */
-export function copiesOf(record: SentRecordView, { partitions, sent }: WorldView): number {
-  const isUnique = sent.every((other) => other === record || !isSameRecord(other, record));
-  if (record.attempts < 2 || !isUnique) return 1;
+function copiesOf(record: SentRecordView, { partitions }: WorldView): number {
+  if (record.copies.length < 2) return 1;
   const leader = partitions[record.partition]?.replicaLogs.find(({ role }) => role === "leader");
-  return leader?.records.filter((logged) => isSameRecord(logged, record)).length ?? 1;
+  return leader?.records.filter((logged) => isCopyOf(logged, record)).length ?? 1;
 }
 
 /** Names the followers that the partition leader is waiting for. */

@@ -7,9 +7,8 @@ import type {
 } from "@chronik/core/view";
 import { conditionOf, conditionText } from "../marks/condition.ts";
 import type { Condition } from "../marks/condition.ts";
-import { isSameRecord, lacks, phrase, recordPicture } from "./picture.ts";
+import { isCopyOf, lacks, phrase, recordPicture } from "./picture.ts";
 import type { CellPicture, Focus, Phrase } from "./picture.ts";
-import { copiesOf } from "./producerPicture.ts";
 
 /** One replica's row. */
 export interface ReplicaPicture {
@@ -237,9 +236,11 @@ export function recordCell(record: RecordView, focus: Focus, note = ""): CellPic
 
 function loggedCell(record: RecordView, log: ReplicaLogView, subject: Subject): CellPicture {
   const { world, partition, focus } = subject;
+  const own = world.sent.find(
+    (sent) => sent.partition === partition.name && isCopyOf(record, sent),
+  );
   const isRepeat =
-    log.records.some((other) => other.offset < record.offset && isSameRecord(other, record)) &&
-    world.sent.some((sent) => isSameRecord(record, sent) && copiesOf(sent, world) > 1);
+    own && log.records.some((other) => other.offset < record.offset && isCopyOf(other, own));
   const others = partition.replicaLogs.filter((other) => other !== log);
   const isCutOff = !log.alive || world.nodes[log.node]?.isolated === true;
   const isAlone = isCutOff || others.every(({ alive }) => !alive);
@@ -282,7 +283,7 @@ function removedRecords(log: ReplicaLogView, { partition, detail, focus }: Subje
 
 function removedCell(record: RecordView, { world, focus }: Subject): CellPicture {
   const isLost =
-    !focus.hides("lost") && world.sent.some((sent) => sent.isLost && isSameRecord(record, sent));
+    !focus.hides("lost") && world.sent.some((sent) => sent.isLost && isCopyOf(record, sent));
   const epoch = focus.shows("epochs") ? `epoch ${record.leaderEpoch}` : "";
   return { ...recordCell(record, focus, isLost ? "lost" : epoch), look: "lost", isLost };
 }

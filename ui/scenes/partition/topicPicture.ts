@@ -1,8 +1,8 @@
 import type { ClientView, PartitionView, WorldView } from "@chronik/core/view";
 import { conditionOf } from "../marks/condition.ts";
 import type { Condition } from "../marks/condition.ts";
-import { isSameRecord, phrase, recordPicture } from "./picture.ts";
-import type { CellPicture, Focus, Keyed, Phrase, RecordPicture } from "./picture.ts";
+import { isCopyOf, isSameRecord, phrase, recordPicture } from "./picture.ts";
+import type { CellPicture, Focus, Phrase, Placed, RecordPicture } from "./picture.ts";
 import { producerPicture } from "./producerPicture.ts";
 import type { ProducerPicture } from "./producerPicture.ts";
 import { faultNotes, recordCell } from "./replicaPicture.ts";
@@ -115,7 +115,7 @@ function memberPicture(
   };
 }
 
-function redeliveryOf(client: string, read: readonly Keyed[], focus: Focus): Phrase | null {
+function redeliveryOf(client: string, read: readonly Placed[], focus: Focus): Phrase | null {
   if (!focus.shows("committed-offset") || read.length === 0) return null;
   const former = Object.values(focus.before?.partitionDetails ?? {})
     .flatMap(({ reads }) => reads)
@@ -133,11 +133,11 @@ function redeliveryOf(client: string, read: readonly Keyed[], focus: Focus): Phr
 }
 
 function reorderingOf(
-  read: readonly Keyed[],
+  read: readonly Placed[],
   sent: WorldView["sent"],
   focus: Focus,
 ): Phrase | null {
-  const ranks = read.map((record) => sent.findLastIndex((one) => isSameRecord(one, record)));
+  const ranks = read.map((record) => sent.findLastIndex((one) => isCopyOf(record, one)));
   const at = ranks.findLastIndex((rank, index) => rank >= 0 && rank < (ranks[index - 1] ?? -1));
   if (at === -1) return null;
   const [early, late] = read

@@ -1,9 +1,10 @@
-import type { History } from "../../../clients/history.ts";
 import type { WorldEvent } from "../../../sim/index.ts";
+import type { AppendedBatch } from "../../../world/ledger.ts";
 import { Memo } from "../../memo.ts";
 import type { LossView } from "../../model/clients.ts";
 import type { SentRecordView } from "../../model/partitionDetail.ts";
 import { nodeName } from "../../narration/richText.ts";
+import type { WorldSource } from "../../source.ts";
 import { partitionName } from "../eventContext.ts";
 import { ACKS } from "../requests/requestView.ts";
 import { Attempts, errorOf } from "./attempts.ts";
@@ -24,18 +25,22 @@ export class SentRecords {
     this.#duplicates = [...this.#duplicates, place].slice(-DUPLICATES_MAX);
   }
 
-  of(history: History, losses: readonly LossView[]): readonly SentRecordView[] {
+  of({ history, ledger }: WorldSource, losses: readonly LossView[]): readonly SentRecordView[] {
     const all = this.#attempts.of(history);
     const duplicates = this.#duplicates;
+    const batches = all.map(({ operation, requests }) =>
+      requests.flatMap(({ id }) => ledger.writeOf(id, operation.record!)?.batch ?? []),
+    );
     const changing = all.flatMap(({ operation, requests }) => [operation, requests.at(-1)]);
-    return this.#views.of([losses, duplicates, ...changing], () =>
-      all.flatMap((one) => sentRecordView(one, losses, duplicates) ?? []),
+    return this.#views.of([losses, duplicates, ...changing, ...batches.flat()], () =>
+      all.flatMap((one, at) => sentRecordView(one, batches[at]!, losses, duplicates) ?? []),
     );
   }
 }
 
 function sentRecordView(
   { operation, requests }: Attempted,
+  batches: readonly AppendedBatch[],
   losses: readonly LossView[],
   duplicates: readonly string[],
 ): SentRecordView | null {
@@ -63,6 +68,10 @@ function sentRecordView(
     error: failed === undefined ? null : errorOf(failed),
     isRejected: failed?.outcome.kind === "answered",
     offset,
+    copies: [...new Set(batches)].map(({ baseOffset, leaderEpoch }) => ({
+      offset: baseOffset,
+      leaderEpoch,
+    })),
     tookUs: isAcknowledged && endedAtUs !== null ? endedAtUs - startedAtUs : null,
     sequence: last?.facts.kind === "produce" ? (last.facts.sequence ?? null) : null,
     isDeduplicated: duplicates.includes(`${partition} ${offset}`),
