@@ -24,8 +24,13 @@ export interface AppendedBatch extends Moment {
   readonly copies: (Moment & { untilId: number })[];
   /** Oldest first. A drop ends if a replica that still has the batch becomes the leader. */
   drops: readonly Drop[];
-  /** The acks with which a leader first reported success, and that leader; null if none has. */
-  acceptance: { readonly acks: 0 | 1 | -1; readonly node: NodeId } | null;
+  acceptance: Acceptance | null;
+}
+
+/** The first successful result of a request for a batch, and the leader that reached it. */
+export interface Acceptance {
+  readonly acks: 0 | 1 | -1;
+  readonly node: NodeId;
 }
 
 /** A range of events during which a batch is not in its partition's log. */
@@ -70,15 +75,18 @@ export interface LedgerLog extends Place {
   readonly proposals: Map<string, Write>;
 }
 
-/** Batches that a leader had accepted, and that the partition's current `leader` lacks. */
+/** A range of offsets that a leader had accepted, and that the partition's current `leader` lacks. */
 export interface RevealedLoss {
-  readonly batches: readonly AppendedBatch[];
+  readonly from: number;
+  readonly to: number;
+  /** The last one with the strongest acks. */
+  readonly acceptance: Acceptance;
   readonly leader: NodeId;
 }
 
 const BYTES_MAX = 16_000_000;
 /** The objects behind one item, as measured in V8. */
-const [BATCH_BYTES, ITEM_BYTES] = [300, 100];
+const [BATCH_BYTES, ITEM_BYTES] = [500, 100];
 const NO_DROPS: readonly Drop[] = [];
 
 /** The drop that was in force just after an event, by default the latest one. */
@@ -188,6 +196,7 @@ export class Ledger {
       else if (after !== null) {
         const created = newLog(after, topicId, atUs);
         this.#logs.set(created.key, [...this.#logsAt(after), created]);
+        this.#grow({ id, atUs, node }, BATCH_BYTES);
       }
     }
   }
@@ -312,9 +321,16 @@ export class Ledger {
   }
 
   #reveal(event: BrokerEvent, log: LedgerLog, candidates: readonly AppendedBatch[]): void {
-    const batches = candidates.filter((one) => one.acceptance !== null && dropOf(one));
-    const leader = log.takeovers.at(-1)?.node ?? log.metadata.leader;
-    if (batches.length > 0) this.#revealed.set(event, { batches, leader });
+    const lost = candidates.filter((one) => one.acceptance !== null && dropOf(one));
+    if (lost.length === 0) return;
+    const withAcks = (acks: number): Acceptance | null | undefined =>
+      lost.findLast(({ acceptance }) => acceptance!.acks === acks)?.acceptance;
+    this.#revealed.set(event, {
+      from: lost[0]!.baseOffset,
+      to: lost.at(-1)!.lastOffset,
+      acceptance: (withAcks(-1) ?? withAcks(1) ?? withAcks(0))!,
+      leader: log.takeovers.at(-1)?.node ?? log.metadata.leader,
+    });
   }
 
   #logsAt({ topic, partition }: Place): readonly LedgerLog[] {

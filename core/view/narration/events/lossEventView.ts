@@ -1,5 +1,6 @@
 import type { NodeId } from "../../../base/index.ts";
 import type { BrokerEvent } from "../../../broker/event.ts";
+import type { Acceptance } from "../../../world/ledger.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
@@ -8,34 +9,28 @@ import { atStart, count, nodeNoun, offsetRange, partitionNoun, say } from "../ri
 
 type Of<Kind extends BrokerEvent["kind"]> = Extract<BrokerEvent, { kind: Kind }>;
 
-const STRONGEST_FIRST = [-1, 1, 0];
-
 /** Returns null unless the new leader is missing records that a previous leader accepted. */
 export function leaderChanged(
   node: NodeId,
   event: Of<"partitionLeaderChanged">,
   context: EventContext,
 ): EventDraft | null {
-  const lost = context.ledger?.lossIn(event)?.batches;
-  if (lost === undefined) return null;
-  const [from, to] = [Math.min(event.logEndOffset, lost[0]!.baseOffset), lost.at(-1)!.lastOffset];
-  const { acks, node: by } = STRONGEST_FIRST.flatMap(
-    (strongest) =>
-      lost.findLast(({ acceptance }) => acceptance?.acks === strongest)?.acceptance ?? [],
-  )[0]!;
+  const loss = context.ledger?.lossIn(event);
+  if (loss === undefined) return null;
+  const [from, { to, acceptance }] = [Math.min(event.logEndOffset, loss.from), loss];
   const isOne = from === to;
   const range = atStart({ text: offsetRange(from, to), ref: null });
   return draft(
     2,
     "bad",
     say`${range} of ${partitionNoun(event)} ${isOne ? "is" : "are"} lost.`,
-    say`The new partition leader, ${nodeNoun(node)}, does not have ${isOne ? "it" : "them"}; ${waitedFor(acks, by)}.`,
+    say`The new partition leader, ${nodeNoun(node)}, does not have ${isOne ? "it" : "them"}; ${waitedFor(acceptance)}.`,
   );
 }
 
-function waitedFor(acks: 0 | 1 | -1, by: number): RichText {
+function waitedFor({ acks, node }: Acceptance): RichText {
   if (acks === 0) return say`acks=0 did not wait for any disk`;
-  if (acks === 1) return say`acks=1 waited only for ${nodeNoun(by)}'s disk`;
+  if (acks === 1) return say`acks=1 waited only for ${nodeNoun(node)}'s disk`;
   return say`acks=all had promised durability`;
 }
 
