@@ -79,7 +79,7 @@ export { minIsrOf } from "./minIsr.ts";
 export type { OtherOptionChanges, OtherOptions } from "./otherOptionChanges.ts";
 export { OTHER_OPTIONS, readOtherOption } from "./otherOptions.ts";
 export type { OtherOption } from "./otherOptions.ts";
-export { diffPartitions } from "./published.ts";
+export { diffPartitions, partitionChanges } from "./published.ts";
 export { isReassigned, keepsMinIsr, replicasDuringMove } from "./reassignment.ts";
 export { decodeMetadata, encodeMetadata } from "./snapshot.ts";
 export type { MetadataDecoded } from "./snapshot.ts";

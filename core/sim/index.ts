@@ -15,6 +15,7 @@ export type {
   SyncWallClockAction,
 } from "../actions/externalClientActions.ts";
 export { CauseLog } from "../world/causeLog.ts";
+export { Ledger } from "../world/ledger.ts";
 export type { CausedEvent, Delivery, HistoryKind, Turn } from "../world/causeLog.ts";
 export type {
   ClientProbe,

@@ -44,8 +44,8 @@ import type { ActionResult, Run } from "../run/run.ts";
 import type { RunOptions } from "../machines/options/runOptions.ts";
 import { actionEvent } from "./actionEvent.ts";
 import type { Extensions } from "./extensions.ts";
-import type { WorldHooks } from "./hooks.ts";
-import { observingConfig } from "./hooks.ts";
+import type { EventSink, WorldHooks } from "./hooks.ts";
+import { eventSink, observingConfig } from "./hooks.ts";
 import { Ledger } from "./ledger.ts";
 import { OwnTerms } from "./ownTerms.ts";
 import { Scheduler } from "./scheduler.ts";
@@ -70,11 +70,7 @@ type ScheduledEvent =
  */
 export class BaseWorld {
   readonly options: RunOptions;
-  /**
-   * The fate of each appended batch. Empty unless the hooks receive events.
-   *
-   * @internal
-   */
+  /** @internal */
   readonly ledger: Ledger;
   readonly #hooks: WorldHooks;
   readonly #scheduler = new Scheduler<ScheduledEvent>();
@@ -103,7 +99,7 @@ export class BaseWorld {
   readonly #earlyServers = new Set<NodeId>();
   /** A cache, which `act` clears. */
   #run: Run | null;
-  #eventCount = 0;
+  readonly #sink: EventSink | null;
   readonly #ownTerms = new OwnTerms();
 
   constructor(run: Run, hooks: WorldHooks = {}, extensions: Extensions | null = null) {
@@ -118,8 +114,7 @@ export class BaseWorld {
     this.#hooks = hooks;
     this.#history = new HistoryLog(hooks.keepHistory ?? true);
     this.ledger = hooks.ledger ?? new Ledger();
-    const events = hooks.onEvent !== undefined || hooks.causes !== undefined;
-    if (events) this.#history.onProduceFrame = (frame, id) => this.ledger.sent(frame, id);
+    this.#sink = eventSink(hooks, this.ledger, this.#history);
     const brokerRules = this.#brokerRules;
     brokerRules.sentTransactions = this.#history.transactions;
     brokerRules.haltsAtAnomaly = hooks.haltsAtAnomaly ?? false;
@@ -149,7 +144,7 @@ export class BaseWorld {
         ...brokerSettings(this.options, hooks.codecs),
         contract: (this.options.contractChecker ?? checksSteps) ? "on" : "off",
       },
-      events,
+      events: this.#sink !== null,
       causes: hooks.causes ?? null,
       isChecked: hooks.checkers ?? true,
       keepRecent,
@@ -166,8 +161,7 @@ export class BaseWorld {
       this.#clientWorld(),
       (host) => new ExternalClients(host, hooks.onSocketAnswer, hooks.decodeBase64),
     );
-    const faultsHost = this.#faultsHost(seed);
-    this.#networkFaults = createNetworkFaults(faultsHost);
+    this.#networkFaults = createNetworkFaults(this.#faultsHost(seed));
     this.#extensions = extensions;
     this.#actionWorld = this.#createActionWorld(controls);
     if (extensions !== null && run.options.checkProgress) {
@@ -608,12 +602,7 @@ export class BaseWorld {
   }
 
   #emit(node: NodeId, event: WorldEvent["event"]): void {
-    const { onEvent, causes } = this.#hooks;
-    if (onEvent === undefined && causes === undefined) return;
-    const worldEvent = { id: ++this.#eventCount, atUs: this.nowUs, node, event };
-    this.ledger.happened(worldEvent);
-    causes?.happened(worldEvent);
-    this.#hooks.onEvent?.(worldEvent);
+    this.#sink?.(this.nowUs, node, event);
   }
 
   #faultsHost(seed: number): FaultyNetworkHost {
@@ -628,11 +617,10 @@ export class BaseWorld {
   }
 
   #requestFaultsHost(): RequestFaultsHost {
-    const scheduler = this.#scheduler;
     return {
       world: () => this.#actionWorld,
       startTimer: (client, afterUs, wake) =>
-        scheduler.schedule(this.nowUs + afterUs, { kind: "clientTimer", client, wake }),
+        this.#scheduler.schedule(this.nowUs + afterUs, { kind: "clientTimer", client, wake }),
       hit: (node, event) => this.#emit(node, event),
       disturbed: (spec) =>
         this.#progress?.acting({ ...spec, kind: "injectFault", atUs: this.nowUs }),

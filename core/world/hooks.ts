@@ -1,6 +1,8 @@
+import type { NodeId } from "../base/ids.ts";
 import type { BrokerConfig } from "../broker/config.ts";
 import type { RaftDecision } from "../raft/trace.ts";
 import type { SocketAnswer } from "../clients/clientSide.ts";
+import type { HistoryLog } from "../clients/historyLog.ts";
 import type { Cut, LinkFault, NetworkSettings } from "../machines/network/linkFaults.ts";
 import type { Process } from "../machines/node/process.ts";
 import type { RunOptions } from "../machines/options/runOptions.ts";
@@ -70,5 +72,25 @@ export function observingConfig({
   return {
     ...(followedGroup != null && { followedGroup }),
     ...((causes ?? onDecisions) && { onDecisions: decided }),
+  };
+}
+
+/** Numbers a world's events, and passes them to its observers. */
+export type EventSink = (atUs: number, node: NodeId, event: WorldEvent["event"]) => void;
+
+/** Null unless the hooks receive events. */
+export function eventSink(
+  hooks: WorldHooks,
+  ledger: Ledger,
+  history: HistoryLog,
+): EventSink | null {
+  if (hooks.onEvent === undefined && hooks.causes === undefined) return null;
+  history.onProduceFrame = (frame, request) => ledger.sent(frame, request);
+  let id = 0;
+  return (atUs, node, event) => {
+    const one = { id: ++id, atUs, node, event };
+    ledger.happened(one);
+    hooks.causes?.happened(one);
+    hooks.onEvent?.(one);
   };
 }

@@ -6,15 +6,14 @@ import {
   decodeMetadata,
   EMPTY_METADATA,
   nodeId,
+  partitionChanges,
   partitionKey,
 } from "@chronik/core/metadata";
 import type { ClusterMetadata, PartitionChange, SetPartitionLeader } from "@chronik/core/metadata";
-import { partitionChanges } from "@chronik/core/metadata/published";
 import type { Entry } from "@chronik/core/raft";
-import { DEFAULT_RUN_OPTIONS, NO_DISK_FAULTS } from "@chronik/core/sim";
+import { DEFAULT_RUN_OPTIONS, Ledger, NO_DISK_FAULTS } from "@chronik/core/sim";
 import type { ActionBody, RunOptions, WorldEvent } from "@chronik/core/sim";
 import type { BrokerSource, ProcessSource, RaftSource, WorldSource } from "@chronik/core/view";
-import { Ledger } from "@chronik/core/world/ledger";
 import { BrokerClients } from "./brokerClients.ts";
 import type { ProxyEndpoint } from "./brokerProxy.ts";
 

@@ -4,7 +4,8 @@ import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { readBatchHeader, readMarker, isTransactional } from "../../wire/recordBatch.ts";
 import type { Marker } from "../../wire/recordBatch.ts";
-import type { AppendedBatch, Ledger, LedgerLog } from "../../world/ledger.ts";
+import type { AppendedBatch } from "../../world/appendedBatch.ts";
+import type { Ledger, LedgerLog } from "../../world/ledger.ts";
 import { union } from "../offsetRanges.ts";
 import type { Offsets } from "../offsetRanges.ts";
 

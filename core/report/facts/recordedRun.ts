@@ -4,7 +4,7 @@ import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import type { Violation } from "../../invariants/checker.ts";
 import { OWN_CLIENT_ID } from "../../clients/requests/exchange.ts";
 import type { Run } from "../../run/run.ts";
-import { dropOf } from "../../world/ledger.ts";
+import { dropOf } from "../../world/appendedBatch.ts";
 import type { World } from "../../world/world.ts";
 import type { ReportSpan } from "../runReport.ts";
 import { filterRequests } from "./clientRequests.ts";

@@ -1,6 +1,6 @@
 import { groupBy } from "../../base/groupBy.ts";
 import type { BatchRecord } from "../../wire/index.ts";
-import { dropOf } from "../../world/ledger.ts";
+import { dropOf } from "../../world/appendedBatch.ts";
 import { isAcknowledged } from "./writes.ts";
 import type { Write } from "./writes.ts";
 

@@ -43,7 +43,7 @@ describe("records with the same key and value", () => {
 
   test("two that are sent at the same time are lost separately", () => {
     const both = `produce orders 0 key=a value=x acks=0 node=n1; ${send("acks=0 node=n2")}`;
-    expect(play(`${both}; run 3s`).lost.toSorted()).toEqual([false, true]);
+    expect(play(`${both}; run 3s`).lost).toEqual([false, true]);
   });
 
   test("in a Raft group, the one that an isolated leader proposed is lost", () => {

@@ -1,7 +1,7 @@
 import type { AcknowledgedRecord, UnacknowledgedRecord } from "../../clients/history.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
-import { dropOf } from "../../world/ledger.ts";
-import type { Drop } from "../../world/ledger.ts";
+import { dropOf } from "../../world/appendedBatch.ts";
+import type { Drop } from "../../world/appendedBatch.ts";
 import type { LossView } from "../model/clients.ts";
 import { LOSSES_MAX } from "../model/world.ts";
 import { nodeName, seconds } from "../narration/richText.ts";

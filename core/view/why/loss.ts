@@ -1,4 +1,4 @@
-import { dropOf, holdersOf } from "../../world/ledger.ts";
+import { dropOf, holdersOf } from "../../world/appendedBatch.ts";
 import { isLostIn } from "../cluster/losses.ts";
 import {
   nodeList,

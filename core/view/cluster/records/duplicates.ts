@@ -1,5 +1,5 @@
 import type { AcknowledgedRecord } from "../../../clients/history.ts";
-import { dropOf } from "../../../world/ledger.ts";
+import { dropOf } from "../../../world/appendedBatch.ts";
 import type { DuplicateView } from "../../model/clients.ts";
 import { LOSSES_MAX } from "../../model/world.ts";
 import type { WorldSource } from "../../source.ts";

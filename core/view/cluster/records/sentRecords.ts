@@ -1,5 +1,5 @@
 import type { WorldEvent } from "../../../sim/index.ts";
-import type { AppendedBatch } from "../../../world/ledger.ts";
+import type { AppendedBatch } from "../../../world/appendedBatch.ts";
 import { Memo } from "../../memo.ts";
 import type { LossView } from "../../model/clients.ts";
 import type { SentRecordView } from "../../model/partitionDetail.ts";

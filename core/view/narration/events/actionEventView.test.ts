@@ -6,7 +6,7 @@ import type { Action, ActionBody, Flight, SimulationEvent } from "../../../sim/i
 import { eventView } from "./eventView.ts";
 import { EventContext } from "../../cluster/eventContext.ts";
 import { flightOf } from "../../testing/flight.ts";
-import { applied, role, EventDescriber } from "../../testing/eventDescriber.ts";
+import { applied, role, EventDescriber } from "../../testing/eventDescriber.contract.ts";
 
 const did = (body: ActionBody, flight?: Flight): SimulationEvent => ({
   kind: "actionTaken",

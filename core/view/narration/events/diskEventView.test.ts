@@ -4,7 +4,7 @@ import type { BrokerEvent } from "../../../broker/index.ts";
 import { DISK_FAULTS } from "../../../machines/disk/diskFaults.ts";
 import type { ActionBody, SimulationEvent } from "../../../sim/index.ts";
 import { segmentFileName } from "../../../wal/index.ts";
-import { applied, role, EventDescriber } from "../../testing/eventDescriber.ts";
+import { applied, role, EventDescriber } from "../../testing/eventDescriber.contract.ts";
 
 const running = (): EventDescriber => EventDescriber.running();
 const textOf = (event: BrokerEvent | SimulationEvent, node = 2): string | null =>

@@ -20,8 +20,8 @@ import {
   refuse,
   role,
   vote,
-} from "../../testing/eventDescriber.ts";
-import type { Of } from "../../testing/eventDescriber.ts";
+} from "../../testing/eventDescriber.contract.ts";
+import type { Of } from "../../testing/eventDescriber.contract.ts";
 
 const ORDERS = { topic: "orders", partition: 0 };
 const UNSTORED = { records: null, baseOffset: -1 };

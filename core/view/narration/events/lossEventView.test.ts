@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { leaderEpoch, nodeId, offset } from "../../../base/index.ts";
-import { EventDescriber, ORDERS_ID } from "../../testing/eventDescriber.ts";
-import type { Of } from "../../testing/eventDescriber.ts";
+import { EventDescriber, ORDERS_ID } from "../../testing/eventDescriber.contract.ts";
+import type { Of } from "../../testing/eventDescriber.contract.ts";
 
 const ORDERS = { topic: "orders", partition: 0 };
 

@@ -1,6 +1,6 @@
 import type { NodeId } from "../../../base/index.ts";
 import type { BrokerEvent } from "../../../broker/event.ts";
-import type { Acceptance } from "../../../world/ledger.ts";
+import type { Acceptance } from "../../../world/appendedBatch.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { BrokerEvent } from "../../../broker/index.ts";
 import type { SimulationEvent } from "../../../sim/index.ts";
-import { EventDescriber, refuse, role, vote } from "../../testing/eventDescriber.ts";
+import { EventDescriber, refuse, role, vote } from "../../testing/eventDescriber.contract.ts";
 
 /** n1 and n2 are candidates in term 3, and n2 times out after n3's event. */
 function afterTwoCampaigns(ofThird: BrokerEvent | SimulationEvent | null): string | null {
