@@ -120,10 +120,9 @@ export class BaseWorld {
     brokerRules.haltsAtAnomaly = hooks.haltsAtAnomaly ?? false;
     const checksSteps = wantsStepChecks(run.options, extensions !== null);
     this.#checkers = new Checkers(brokerRules, run.options, checksSteps ? extensions : null);
-    const { seed } = run;
     const keepRecent = hooks.keepRecent ?? true;
     this.#network = new Network(
-      seed,
+      run.seed,
       this.options,
       (atUs, event) => this.#scheduler.schedule(atUs, event),
       keepRecent,
@@ -161,7 +160,7 @@ export class BaseWorld {
       this.#clientWorld(),
       (host) => new ExternalClients(host, hooks.onSocketAnswer, hooks.decodeBase64),
     );
-    this.#networkFaults = createNetworkFaults(this.#faultsHost(seed));
+    this.#networkFaults = createNetworkFaults(this.#faultsHost(run.seed));
     this.#extensions = extensions;
     this.#actionWorld = this.#createActionWorld(controls);
     if (extensions !== null && run.options.checkProgress) {
