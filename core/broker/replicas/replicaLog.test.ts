@@ -302,7 +302,10 @@ describe("a log guards its state", () => {
   });
 
   test.each<[string, (log: ReplicaLog) => unknown]>([
-    ["only an empty log can move to Raft group 7", (log) => (log.group = 7)],
+    [
+      "a log with records must stay in Raft group 7",
+      (log) => [7, 8].map((group) => (log.group = group)),
+    ],
     ["a removed tombstone must be inside the log", (log) => log.noteTombstoneRemoval(offset(3))],
     ["a log must belong to one broker", (log) => [1, 2].map((rank) => log.track(rank, () => {}))],
     ["a log has at most one incoming copy", (log) => [1, 2].map(() => log.attachCopy(logOf()))],

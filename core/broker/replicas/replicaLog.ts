@@ -137,8 +137,8 @@ export class ReplicaLog {
   }
 
   set group(group: number) {
-    if (group !== this.#group && this.#batches.length > 0)
-      this.#fail(`only an empty log can move to Raft group ${group}`);
+    if (this.#group > 0 && group !== this.#group && this.#batches.length > 0)
+      this.#fail(`a log with records must stay in Raft group ${this.#group}`);
     this.#group = group;
   }
 
