@@ -1,5 +1,5 @@
-import { AxeBuilder } from "@axe-core/playwright";
 import type { Page } from "@playwright/test";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test, type Cluster } from "./cluster.ts";
 import { openMenu, runInPalette, settled } from "./input.ts";
 import { IS_EXHAUSTIVE } from "./sweeps.ts";
@@ -28,7 +28,7 @@ for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(
 
   test(`no panel has axe violations (${name})`, async ({ cluster, page }) => {
     await open(cluster, page);
-    await expectNoAxeViolations(page, "the initial page");
+    await expectAccessible(page, "the initial page");
     await page.keyboard.press("1");
     await expect(cluster.region("Actions on n1")).toBeVisible();
     // Entries fade in, and have their contrast only afterward.
@@ -36,28 +36,28 @@ for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(
       "opacity",
       "1",
     );
-    await expectNoAxeViolations(page, "a log");
+    await expectAccessible(page, "a log");
     await page.keyboard.press("d");
     await expect(cluster.diskRecords().first()).toBeVisible();
-    await expectNoAxeViolations(page, "a disk");
+    await expectAccessible(page, "a disk");
     await page.keyboard.press("d");
     await expect(cluster.region("Ready")).toBeVisible();
-    await expectNoAxeViolations(page, "a Ready");
+    await expectAccessible(page, "a Ready");
 
     await page.keyboard.press("c");
     const clients = cluster.region("Clients");
     await clients.getByRole("button", { name: "Start producer" }).click();
     await expect(clients.getByRole("list", { name: "Running clients" })).toBeVisible();
-    await expectNoAxeViolations(page, "clients");
+    await expectAccessible(page, "clients");
     await page.keyboard.press("a");
     await cluster.adminCommand("list-nodes");
     await expect(page.getByRole("table", { name: "Response to list nodes" })).toBeVisible();
-    await expectNoAxeViolations(page, "admin");
+    await expectAccessible(page, "admin");
     await page.keyboard.press("Escape");
 
     await page.keyboard.press("n");
     await page.getByRole("button", { name: "Send a record", exact: true }).click();
-    await expectNoAxeViolations(page, "a partition");
+    await expectAccessible(page, "a partition");
     await cluster
       .requests()
       .filter({ hasText: "Produce" })
@@ -66,7 +66,7 @@ for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(
       .first()
       .click();
     await expect(cluster.region("Request").getByRole("listbox").first()).toBeVisible();
-    await expectNoAxeViolations(page, "a request");
+    await expectAccessible(page, "a request");
     await expectNoSidewaysScroll(page);
   });
 
@@ -74,11 +74,11 @@ for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(
     await open(cluster, page);
     const { name: leader } = await cluster.leader();
     await openMenu(page, "keyboard", cluster.node(leader));
-    await expectNoAxeViolations(page, "a menu");
+    await expectAccessible(page, "a menu");
     await page.keyboard.press("Escape");
     await page.keyboard.press("Control+k");
     await expect(page.getByRole("dialog", { name: "Commands" })).toBeVisible();
-    await expectNoAxeViolations(page, "the palette");
+    await expectAccessible(page, "the palette");
     await page.keyboard.press("Escape");
     for (const [key, dialog] of [
       ["?", "Help"],
@@ -86,15 +86,15 @@ for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(
     ] as const) {
       await page.keyboard.press(key);
       await expect(page.getByRole("dialog", { name: dialog })).toBeVisible();
-      await expectNoAxeViolations(page, dialog);
+      await expectAccessible(page, dialog);
       await page.keyboard.press("Escape");
     }
     await page.keyboard.press("m");
     await expect(cluster.region("Comparison")).toBeVisible();
-    await expectNoAxeViolations(page, "an empty comparison");
+    await expectAccessible(page, "an empty comparison");
     await runInPalette(page, "Scorecard: run the planned tests");
     await expect(page.getByRole("button", { name: /^Watch: / }).first()).toBeVisible();
-    await expectNoAxeViolations(page, "the scorecard");
+    await expectAccessible(page, "the scorecard");
   });
 
   test(`the views of faults, past states and branch comparisons have no axe violations (${name})`, async ({
@@ -107,7 +107,7 @@ for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(
     await cluster.kill(leader);
     await cluster.pause(follower);
     await cluster.pauseTime();
-    await expectNoAxeViolations(page, "trouble");
+    await expectAccessible(page, "trouble");
     await page.keyboard.press("Home");
     await expect.poll(() => cluster.seconds()).toBe(0);
     await page.keyboard.press("End");
@@ -117,10 +117,10 @@ for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(
     await expect(page.getByText("an action forks")).toBeAttached();
     await page.keyboard.press("f");
     await expect(page.getByText("You are now on branch B.")).toBeVisible();
-    await expectNoAxeViolations(page, "a branch");
+    await expectAccessible(page, "a branch");
     await cluster.compareWith("A");
     await expect(cluster.region("Comparison")).toBeVisible();
-    await expectNoAxeViolations(page, "a comparison");
+    await expectAccessible(page, "a comparison");
   });
 
   test(`the page has no axe violations with nine brokers and a hundred partitions (${name})`, async ({
@@ -129,7 +129,7 @@ for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(
   }) => {
     await open(cluster, page, "?scenario=hundred-partitions&paused=1");
     expect(await cluster.seconds()).toBeGreaterThan(11);
-    await expectNoAxeViolations(page, "hundred partitions");
+    await expectAccessible(page, "hundred partitions");
     await expectNoSidewaysScroll(page);
   });
 }
@@ -137,20 +137,13 @@ for (const [name, colorScheme, viewport] of IS_EXHAUSTIVE ? LOOKS : LOOKS.slice(
 test("an embedded page has no axe violations", async ({ cluster, page }) => {
   await page.goto("/?seed=1042&embed=1&panels=cluster,log,ready,partitions,time,events");
   await expect(cluster.leaderGlyph()).toBeVisible();
-  await expectNoAxeViolations(page, "embedded");
+  await expectAccessible(page, "embedded");
 });
 
-async function expectNoAxeViolations(page: Page, where: string): Promise<void> {
+async function expectAccessible(page: Page, where: string): Promise<void> {
   const isDark = await page.evaluate(() => matchMedia("(prefers-color-scheme: dark)").matches);
-  // Inject axe once per visit, so that the browser compiles it only once.
-  const isLoaded = await page.evaluate(() => "axe" in globalThis);
-  const axe = new AxeBuilder({ page, ...(isLoaded && { axeSource: ";" }) }).setLegacyMode(true);
-  // Passed checks are not reported.
-  axe.options({ resultTypes: ["violations"] });
   // The dark theme differs only in its colors.
-  const { violations } = await (isDark ? axe.withRules(COLOR_RULES) : axe).analyze();
-  const said = violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`);
-  expect(said, `axe on ${where}`).toEqual([]);
+  await expectNoAxeViolations(page, where, (axe) => (isDark ? axe.withRules(COLOR_RULES) : axe));
 }
 
 async function expectNoSidewaysScroll(page: Page): Promise<void> {

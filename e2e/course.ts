@@ -1,4 +1,3 @@
-import { AxeBuilder } from "@axe-core/playwright";
 import { expect } from "@playwright/test";
 import type { Locator, Page } from "@playwright/test";
 // oxlint-disable-next-line no-restricted-imports -- each lesson has its own tests, which are declared before a page opens.
@@ -119,9 +118,4 @@ export async function present(
     if (isLast(slide)) return slides;
     await page.keyboard.press("PageDown");
   }
-}
-
-export async function expectNoAxeViolations(page: Page): Promise<void> {
-  const { violations } = await new AxeBuilder({ page }).setLegacyMode(true).analyze();
-  expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
 }

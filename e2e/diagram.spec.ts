@@ -1,4 +1,4 @@
-import { AxeBuilder } from "@axe-core/playwright";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
 import { overlaps } from "./overlaps.ts";
 
@@ -20,8 +20,7 @@ test("an explanation's steps seek the run, replay it, and lead to all events", a
   await steps.first().press("Enter");
   await expect(steps.first()).toHaveAttribute(...current);
   await expect(steps.first()).toContainText((await cluster.seconds()).toFixed(3));
-  const { violations } = await new AxeBuilder({ page }).analyze();
-  expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+  await expectNoAxeViolations(page);
 
   await cluster.runFast();
   await page.getByRole("button", { name: "Replay these steps" }).click();

@@ -1,5 +1,5 @@
-import { AxeBuilder } from "@axe-core/playwright";
 import type { Page } from "@playwright/test";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
 import { navigate, pressButton } from "./course.ts";
 import { auditText, SCREENS } from "./lessonAudit.ts";
@@ -68,8 +68,7 @@ for (const [name, text] of [
     }
     for (const colorScheme of ["light", "dark"] as const) {
       await page.emulateMedia({ colorScheme });
-      const { violations } = await new AxeBuilder({ page }).setLegacyMode(true).analyze();
-      expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+      await expectNoAxeViolations(page);
     }
   });
 }

@@ -1,4 +1,4 @@
-import { AxeBuilder } from "@axe-core/playwright";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
 import { auditText } from "./lessonAudit.ts";
@@ -17,7 +17,7 @@ test("the Log scene shows the leader's progress, and describes the entry that is
   await scene.getByRole("img", { name: /^entry 10 of term 1 on n3/ }).click();
   await scene.getByRole("button", { name: "Why? Entry 10 is committed" }).hover();
   await expect(scene.getByRole("paragraph").first()).toContainText("orders-1 is assigned to");
-  expect((await new AxeBuilder({ page }).setLegacyMode(true).analyze()).violations).toEqual([]);
+  await expectNoAxeViolations(page);
 });
 
 for (const [width, height, layout] of [
@@ -90,7 +90,7 @@ test("the Partition scene shows who left the ISR, and starts a consumer", async 
   );
   await expect(scene.getByRole("button", { name: "Why? n3 left the ISR" })).toBeVisible();
   await expect(scene.getByRole("button", { name: /^Why\? Record a: acked/ })).toBeVisible();
-  expect((await new AxeBuilder({ page }).setLegacyMode(true).analyze()).violations).toEqual([]);
+  await expectNoAxeViolations(page);
 
   await scene.getByRole("button", { name: "Start a consumer" }).click();
   await cluster.runFor(5);
@@ -113,7 +113,7 @@ test("the stage opens menus, rules and answers in large type, by keyboard", asyn
   await press(/^n2, follower, term 8, voted for n1/);
   await expect(page.getByRole("menuitem").first()).toHaveCSS("font-size", "20px");
   await page.keyboard.press("Escape");
-  expect((await new AxeBuilder({ page }).setLegacyMode(true).analyze()).violations).toEqual([]);
+  await expectNoAxeViolations(page);
 
   await press(/n1 to n2/);
   await expect(page.getByRole("region", { name: "Rules" })).toContainText("has no entry 10");
@@ -180,7 +180,7 @@ test("the Partition scene credits the running producer, and folds the tabs of in
   const tabs = cluster.region("Partitions");
   expect(await tabs.evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
   expect(await cluster.leaderOf("__consumer_offsets", 1)).toMatch(/^n\d$/);
-  expect((await new AxeBuilder({ page }).setLegacyMode(true).analyze()).violations).toEqual([]);
+  await expectNoAxeViolations(page);
   await tabs.getByRole("button", { name: "Internal" }).click();
   await cluster.partition("__consumer_offsets-1").click();
   await expect(page).toHaveURL(/select=partition:__consumer_offsets-1/);

@@ -1,6 +1,6 @@
 import type { Page } from "@playwright/test";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
-import { expectNoAxeViolations } from "./course.ts";
 
 /** Unclean leader election. The correct answer to its third question is B. */
 const LESSON = "/?lesson=any-leader-at-any-price";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { AxeBuilder } from "@axe-core/playwright";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
 import { dropFile } from "./dropFile.ts";
 
@@ -78,7 +78,7 @@ for (const [colorScheme, width, height] of [
     await page.goto("/?file=runs/failed.jsonl");
     for (const name of ["Cluster", "Log", "History", "Why?"]) {
       await page.getByRole("button", { name, exact: true }).click();
-      expect((await new AxeBuilder({ page }).analyze()).violations, name).toEqual([]);
+      await expectNoAxeViolations(page, name);
     }
   });
 }

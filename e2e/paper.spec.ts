@@ -1,5 +1,5 @@
-import { AxeBuilder } from "@axe-core/playwright";
 import type { Locator, Page } from "@playwright/test";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
 import { settled } from "./input.ts";
 import { expectReplayed } from "./replayed.ts";
@@ -189,15 +189,14 @@ for (const [query, text] of [
 }
 
 test("works in an embedded page, without accessibility violations", async ({ cluster, page }) => {
-  const violations = async () => (await new AxeBuilder({ page }).analyze()).violations;
   await cluster.open("?scenario=figure-8&embed=1&panels=cluster,log,partitions,time");
   await take(page, deliverTo(3));
-  expect(await violations()).toEqual([]);
+  await expectNoAxeViolations(page);
   await inbox(page, "n1")
     .getByRole("button", { name: /^ack 3/ })
     .click();
   await slowExpect(cluster.region("Rules")).toBeVisible();
-  expect(await violations()).toEqual([]);
+  await expectNoAxeViolations(page);
   await take(page, ["Deliver to n1"]);
   await expect(headline(page)).toHaveText("This ack committed entry 3.");
 });

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { AxeBuilder } from "@axe-core/playwright";
+import { expectNoAxeViolations } from "./axe.ts";
 import { Cluster, expect, test } from "./cluster.ts";
 import { dropFile } from "./dropFile.ts";
 import { startBrokers } from "./runningBrokers.ts";
@@ -64,8 +64,7 @@ test("a failed test's report explains why the client had to wait", async ({
   for (const [width, height] of SIZES) {
     await page.setViewportSize({ width, height });
     await expect(page.getByRole("button", { name: "Play from the power failure" })).toBeVisible();
-    const { violations } = await new AxeBuilder({ page }).analyze();
-    expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+    await expectNoAxeViolations(page);
     const scrolls = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
     expect(scrolls, `no horizontal scrolling at ${width} px`).toBe(false);
   }
@@ -139,8 +138,7 @@ test("a failed test's report shows its consumer groups and rejected requests", a
     "TOPIC_ALREADY_EXISTS",
   );
   await page.emulateMedia({ reducedMotion: "reduce" });
-  const { violations } = await new AxeBuilder({ page }).analyze();
-  expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+  await expectNoAxeViolations(page);
 });
 
 test("a report that fails to download offers a retry", async ({ page }, testInfo) => {

@@ -1,4 +1,4 @@
-import { AxeBuilder } from "@axe-core/playwright";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
 import { expectReplayed } from "./replayed.ts";
 
@@ -37,8 +37,7 @@ test("a lost acknowledgment duplicates a record, unless the producer is idempote
   await expect(panel.getByRole("listitem").first()).toContainText(
     "Fail every request to n2 with NOT_LEADER_OR_FOLLOWER. 0 hits",
   );
-  const { violations } = await new AxeBuilder({ page }).include('[aria-label="Faults"]').analyze();
-  expect(violations).toEqual([]);
+  await expectNoAxeViolations(page, "the faults", (axe) => axe.include('[aria-label="Faults"]'));
   await lasting.remove();
   await expect(panel.getByRole("listitem").first()).toContainText("ended");
   await panel.getByRole("button", { name: "1 hit" }).first().click();

@@ -1,5 +1,5 @@
-import { AxeBuilder } from "@axe-core/playwright";
 import type { Page } from "@playwright/test";
+import { expectNoAxeViolations } from "./axe.ts";
 import { Cluster, expect, test } from "./cluster.ts";
 import { SCREENS } from "./lessonAudit.ts";
 
@@ -20,7 +20,7 @@ test("a question on a phone leads to its step by keyboard, and Back to the other
   const hit = hits(page).filter({ hasText: "Membership changes, step" }).first();
   const question = await hit.locator("b").innerText();
   await expect(page.locator("html")).toHaveJSProperty("scrollWidth", SCREENS.phone.width);
-  expect((await new AxeBuilder({ page }).include(".search").analyze()).violations).toEqual([]);
+  await expectNoAxeViolations(page, "the search", (axe) => axe.include(".search"));
   while ((await hit.getAttribute("aria-selected")) !== "true")
     await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");

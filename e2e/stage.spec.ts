@@ -1,6 +1,6 @@
 import type { Page } from "@playwright/test";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
-import { expectNoAxeViolations } from "./course.ts";
 import { runInPalette } from "./input.ts";
 import { auditText, scrollingElements } from "./lessonAudit.ts";
 import { IS_EXHAUSTIVE } from "./sweeps.ts";

@@ -1,5 +1,5 @@
-import { AxeBuilder } from "@axe-core/playwright";
 import type { Page } from "@playwright/test";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
 
 const headline = (page: Page) => page.getByRole("heading", { level: 1 });
@@ -116,7 +116,6 @@ for (const [name, width, height, about] of [
     await expect(page.getByRole("radiogroup", { name: "n2 loses power" })).toBeVisible();
     await page.getByRole("button", { name: about }).click();
     await expect(page.getByRole("dialog", { name: about })).toContainText(/Raft is.*Chronik is/);
-    const { violations } = await new AxeBuilder({ page }).setLegacyMode(true).analyze();
-    expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+    await expectNoAxeViolations(page);
   });
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
-import { COURSE, expectNoAxeViolations } from "./course.ts";
+import { COURSE } from "./course.ts";
 
 const VOTES = { name: "two-ask-at-once", title: "Split votes and election timeouts" };
 const TORN = { name: "half-a-write", title: "Torn writes and checksums" };

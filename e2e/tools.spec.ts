@@ -1,5 +1,5 @@
-import { AxeBuilder } from "@axe-core/playwright";
 import type { Locator, Page } from "@playwright/test";
+import { expectNoAxeViolations } from "./axe.ts";
 import { expect, test } from "./cluster.ts";
 
 const ADDRESS = "?seed=1042&paused=1";
@@ -43,7 +43,7 @@ test("the tabs follow the keyboard and the URL", async ({ cluster, page }) => {
   await openTab(page).press("ArrowLeft");
   await expect(page.getByRole("tab", { name: "Events" })).toBeFocused();
   await expect(page).toHaveURL(/select=events/);
-  expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+  await expectNoAxeViolations(page);
   for (const [key, tab, shown] of [
     ["a", "Cluster", button(page, "Add a node")],
     ["i", "Clients", button(page, "Inject")],
