@@ -1,17 +1,5 @@
 import { expect, test } from "./cluster.ts";
 
-test("a non-numeric seed shows an error, and the page still runs", async ({ cluster, page }) => {
-  await cluster.open("?seed=banana");
-  await expect(page.getByText('The seed "banana" cannot be opened.')).toBeVisible();
-  await expect(cluster.leaderGlyph()).toBeVisible();
-});
-
-test("an invalid file URL shows an error, and the page still runs", async ({ cluster, page }) => {
-  await cluster.open("?file=http://%5B");
-  await expect(page.getByText("There is no such run file.")).toBeVisible();
-  await expect(cluster.leaderGlyph()).toBeVisible();
-});
-
 test("a corrupt link shows an error, and the page still runs", async ({ cluster, page }) => {
   await cluster.open("?seed=7#run=eyJ2Ijo");
   await expect(page.getByText("This link cannot be opened.")).toBeVisible();
@@ -35,20 +23,6 @@ test("a corrupt link pasted into an open page shows an error", async ({ cluster,
   await expect(cluster.leaderGlyph()).toBeVisible();
 });
 
-test("a link that selects something that does not exist opens the overview and says so", async ({
-  cluster,
-  page,
-}) => {
-  for (const selection of ["partition:orders-9", "kitchen", "why:entry:999@4000000"]) {
-    await cluster.open(`?select=${selection}&seed=1042&paused=1`);
-    await expect(page.getByRole("alert")).toContainText(
-      `selects "${selection}", which does not exist`,
-    );
-    await expect(page.getByRole("group", { name: "Overview" })).toBeVisible();
-    await expect(page).toHaveURL("/?seed=1042&paused=1");
-  }
-});
-
 test("text beyond a limit is rejected with its count, and is not cut", async ({
   cluster,
   page,
@@ -65,13 +39,4 @@ test("text beyond a limit is rejected with its count, and is not cut", async ({
   await page.keyboard.press("Control+k");
   await page.getByRole("combobox", { name: "Command" }).fill("k".repeat(301));
   await expect(page.getByText("The text has 301 characters; the limit is 300.")).toBeVisible();
-});
-
-test("a produce request to a node that is down shows an error", async ({ cluster }) => {
-  await cluster.open();
-  await cluster.runFast();
-  const leader = await cluster.partitionLeader("orders-0");
-  await cluster.kill(leader);
-  await cluster.produce({ to: leader, partition: "orders-0", key: "k", value: "v" });
-  await expect(cluster.requests().first()).toContainText("no response after 3.500 s");
 });

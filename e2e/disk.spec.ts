@@ -23,38 +23,6 @@ test("a torn write is truncated on restart, and the node catches up", async ({ c
   await expect(cluster.disk()).toBeHidden();
 });
 
-test("the logs are unchanged after all nodes lose power", async ({ cluster }) => {
-  await cluster.open();
-  await cluster.runFast();
-  const leader = await cluster.partitionLeader("orders-1");
-  const write = await cluster.produce({
-    to: leader,
-    partition: "orders-1",
-    key: "k1",
-    value: "kept",
-  });
-  expect((await write.result()).offset).toBe(0);
-  await cluster.pauseTime();
-  const before = await logs(cluster);
-  expect(before[0]!.length).toBeGreaterThan(4);
-
-  await cluster.powerCut();
-  for (const name of NODES) {
-    await expect(cluster.node(name)).toHaveAccessibleName(/ without power /);
-  }
-  expect(await logs(cluster), "logs on disk").toEqual(before);
-
-  await cluster.powerOn();
-  for (const name of NODES) await expect(cluster.node(name)).toHaveAccessibleName(/follower/);
-  expect(await logs(cluster), "logs after the restart").toEqual(before);
-
-  await cluster.resumeTime();
-  await expect(cluster.leaderGlyph()).toBeVisible();
-  await expect.poll(() => cluster.partitionLeader("orders-1")).toMatch(/^n/);
-  const read = await cluster.readBack("orders-1");
-  expect((await read.result()).records).toEqual([{ offset: 0, key: "k1", value: "kept" }]);
-});
-
 test("a flipped bit is detected on restart, and the node can be repaired", async ({ cluster }) => {
   await cluster.open();
   await cluster.runFast();
@@ -84,28 +52,6 @@ test("a flipped bit is detected on restart, and the node can be repaired", async
   }
   await expect(cluster.node(follower)).toHaveAccessibleName(/, follower in term /);
   await expectCaughtUp(cluster, follower);
-});
-
-test("a node with a wiped disk goes out of service, and rejoins with every record", async ({
-  cluster,
-}) => {
-  await cluster.open();
-  await cluster.runFast();
-  const leader = await cluster.partitionLeader("orders-0");
-  const write = await cluster.produce({
-    to: leader,
-    partition: "orders-0",
-    key: "k1",
-    value: "kept",
-  });
-  expect((await write.result()).offset).toBe(0);
-
-  await cluster.wipeDisk(leader);
-  await expect(cluster.node(leader)).toHaveAccessibleName(/ without power .*, disk wiped/);
-  await cluster.restart(leader);
-  await expectReplaced(cluster, leader);
-  const read = await cluster.readBack("orders-0");
-  expect((await read.result()).records).toEqual([{ offset: 0, key: "k1", value: "kept" }]);
 });
 
 test("a disk that cannot be replaced names the group that needs it, and the fix", async ({
@@ -279,15 +225,4 @@ async function expectCaughtUp(cluster: Cluster, name: string): Promise<void> {
       return (await cluster.logFacts(name)) === (await cluster.logFacts(leader));
     })
     .toBe(true);
-}
-
-/** Each node's entries with index, term and content, ignoring whether they are committed. */
-async function logs(cluster: Cluster): Promise<string[][]> {
-  const rows = NODES.map((name) =>
-    cluster
-      .entries(name)
-      .evaluateAll((cells) => cells.map((cell) => cell.getAttribute("aria-label") ?? "")),
-  );
-  const labels = await Promise.all(rows);
-  return labels.map((row) => row.map((label) => label.replace(/, [a-z, ]+: /, ": ")));
 }

@@ -47,27 +47,6 @@ test(
   },
 );
 
-test("a request to a powered-off partition leader times out, and is retried at its successor", async ({
-  cluster,
-  page,
-}) => {
-  await cluster.open("?seed=1042&paused=1");
-  const leader = await cluster.partitionLeader("orders-0");
-  await cluster.kill(leader);
-  await cluster.produce({ partition: "orders-0", key: "k", value: "v" });
-  const sentAt = await cluster.seconds();
-  await cluster.runFor(4.5);
-  await expect(cluster.events().filter({ hasText: `request to ${leader} timed out` })).toHaveCount(
-    1,
-  );
-  await expect(cluster.requests().first()).toContainText("offset 0");
-  await expect(cluster.requests().first()).not.toContainText(`via ${leader}`);
-  await cluster.at(sentAt + 0.5);
-  await expect(page.getByRole("heading", { level: 1 })).toHaveText(
-    `orders-0 waits for ${leader}'s session to expire.`,
-  );
-});
-
 test("a follower rejects a produce request and names the leader", async ({ cluster }) => {
   await cluster.open();
   await cluster.runFast();

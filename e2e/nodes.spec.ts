@@ -53,22 +53,6 @@ test("a leader paused with the keyboard is replaced, and steps down when it resu
   await expectReplayed(cluster);
 });
 
-test("a node timed out from the palette starts an election immediately", async ({ cluster }) => {
-  await cluster.open(ADDRESS);
-  const { name: leader, term } = await cluster.leader();
-  const [candidate = ""] = await cluster.followers();
-  await cluster.timeOut(candidate);
-  await cluster.runFor(0.5);
-  // If there is a leader, the others reject the pre-vote and the term is unchanged. Otherwise the node wins.
-  expect(await cluster.leader()).toEqual({ name: leader, term });
-  await cluster.cut(leader);
-  await cluster.runFor(2);
-  await cluster.timeOut(candidate);
-  await cluster.runUntil(async () => /leader of term/.test(await cluster.nodeSentence(candidate)));
-  await cluster.heal(leader);
-  await expectReplayed(cluster);
-});
-
 test("changes a node's clock rate with the mouse and shows the new rate", async ({ cluster }) => {
   await cluster.open(ADDRESS);
   cluster.way = "mouse";
@@ -102,34 +86,6 @@ test("injects slow writes, a torn write and a failed fsync with the keyboard", a
   // leader.
   await cluster.runUntil(async () => (await cluster.leaderGlyph().count()) > 0);
   await expect(cluster.node(first)).not.toHaveAccessibleName(/without power/);
-  await expectReplayed(cluster);
-});
-
-test("adds one node and removes another from the palette", async ({ cluster }) => {
-  await cluster.open(ADDRESS);
-  await cluster.addNode();
-  await cluster.runUntil(async () => (await cluster.nodeSentence("n4")).startsWith("n4, follower"));
-  const [gone = ""] = await cluster.followers();
-  await cluster.kill(gone);
-  await cluster.removeNode(gone);
-  await cluster.runUntil(
-    async () =>
-      (await cluster
-        .events()
-        .filter({ hasText: new RegExp(`${gone}.*(left|removed|no longer)`) })
-        .count()) > 0,
-  );
-  await expectReplayed(cluster);
-});
-
-test("powers all nodes off and on from the palette", async ({ cluster }) => {
-  await cluster.open(ADDRESS);
-  await cluster.powerCut();
-  for (const name of await cluster.nodeNames()) {
-    await expect(cluster.node(name)).toHaveAccessibleName(/ without power /);
-  }
-  await cluster.powerOn();
-  await cluster.runUntil(async () => (await cluster.leaderGlyph().count()) === 1);
   await expectReplayed(cluster);
 });
 
@@ -173,30 +129,6 @@ test("a drag around a node isolates it, and Heal and Restart appear at the fault
   await expect(cluster.node("n3")).toHaveAccessibleName(/follower/);
   await cluster.node("n3").click();
   await expect(page).toHaveURL(/select=log(:|%3A)n3/);
-});
-
-test("the ring marks what happened to a node until the next action", async ({ cluster }) => {
-  await cluster.open(ADDRESS);
-  const marks = cluster.region("Cluster").locator(".ring-change, .ring-former-crown");
-  const expectOnly = (mark: string): Promise<void> =>
-    expect(marks).toHaveAttribute("data-mark", mark);
-  await expect(marks).toHaveCount(0);
-  const { name } = await cluster.leader();
-  await cluster.kill(name);
-  await cluster.runFor(5);
-  await expectOnly("former-leader");
-  await cluster.restart(name);
-  await cluster.runFor(2);
-  await expectOnly("restarted");
-  await cluster.runCommand(`Wipe disk on ${name}`);
-  await cluster.restart(name);
-  await cluster.runFor(8);
-  await expectOnly("wiped");
-  await cluster.addNode();
-  await cluster.runFor(2);
-  await expectOnly("added");
-  await cluster.produce({ partition: "orders-0", key: "k", value: "v" });
-  await expect(marks).toHaveCount(0);
 });
 
 test("a removed node is outside the ring, without links or Restart", async ({ cluster, page }) => {

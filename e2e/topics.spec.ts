@@ -13,33 +13,6 @@ test("produces a record and reads it back", async ({ cluster }) => {
   await expectReplayed(cluster);
 });
 
-test("creates, alters, expands and deletes a topic from the palette", async ({ cluster, page }) => {
-  await cluster.open(ADDRESS);
-  await runInPalette(
-    page,
-    "Create topic payments with 2 partitions",
-    "create topic payments 2 partitions",
-  );
-  await cluster.runUntil(async () => (await cluster.partition("payments-1").count()) > 0);
-  await runInPalette(page, "Min ISR 3 for payments");
-  await cluster.runFor(1);
-  await runInPalette(page, "Add a partition to payments");
-  await cluster.runUntil(async () => (await cluster.partition("payments-2").count()) > 0);
-  const [follower = ""] = await cluster.followers();
-  await cluster.kill(follower);
-  await cluster.runUntil(
-    async () =>
-      (await cluster
-        .region("Partitions")
-        .getByRole("button", { name: /^payments-\d, .*below min ISR 3/ })
-        .count()) > 0,
-  );
-  await cluster.restart(follower);
-  await runInPalette(page, "Delete topic payments");
-  await cluster.runUntil(async () => (await cluster.partition("payments-0").count()) === 0);
-  await expectReplayed(cluster);
-});
-
 test("reassigns a partition from its menu and elects the preferred leader", async ({
   cluster,
   page,

@@ -46,6 +46,7 @@ export interface Box {
 
 /** An element of a drawing. */
 export interface Shape {
+  readonly tag: string;
   readonly attributes: Readonly<Record<string, string | undefined>>;
   readonly parent: Shape | null;
   readonly children: Shape[];
@@ -63,12 +64,12 @@ const numbersIn = (text = ""): number[] =>
 export function shapesOf(markup: string): Shape[] {
   const shapes: Shape[] = [];
   const open: Shape[] = [];
-  for (const [token, closes, list] of markup.matchAll(/<(\/?)\w+([^>]*)>|[^<]+/g)) {
+  for (const [token, closes, tag = "", list] of markup.matchAll(/<(\/?)(\w+)([^>]*)>|[^<]+/g)) {
     if (list === undefined) for (const shape of open) shape.text += token;
     else if (closes === "/") open.pop();
     else {
       const pairs = Array.from(list.matchAll(/([\w-]+)="(.*?)"/g), (match) => match.slice(1));
-      const shape = shapeOf(Object.fromEntries(pairs), open.at(-1) ?? null);
+      const shape = shapeOf(tag, Object.fromEntries(pairs), open.at(-1) ?? null);
       shape.parent?.children.push(shape);
       shapes.push(shape);
       if (!list.endsWith("/")) open.push(shape);
@@ -77,13 +78,13 @@ export function shapesOf(markup: string): Shape[] {
   return shapes;
 }
 
-function shapeOf(attributes: Shape["attributes"], parent: Shape | null): Shape {
+function shapeOf(tag: string, attributes: Shape["attributes"], parent: Shape | null): Shape {
   const transform = `${attributes["transform"]} ${attributes["style"]}`;
   const [x = 0, y = 0] = numbersIn(/translate\(.*?\)/.exec(transform)?.[0]);
   const [degrees = 0] = numbersIn(/rotate\(.*?\)/.exec(transform)?.[0]);
   const origin: Point = parent === null ? [x, y] : inScene(parent, [x, y]);
   const angle = (parent?.angle ?? 0) + (degrees * Math.PI) / 180;
-  return { attributes, parent, children: [], origin, angle, text: "" };
+  return { tag, attributes, parent, children: [], origin, angle, text: "" };
 }
 
 function inScene({ origin, angle }: Shape, [x, y]: Point): Point {
