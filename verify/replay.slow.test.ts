@@ -6,8 +6,10 @@ import { fileURLToPath } from "node:url";
 import { formatRun } from "@chronik/core/sim/actions";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { bundledScript } from "../scripts/build/testBundle.ts";
 
 const ROOT = fileURLToPath(new URL("../", import.meta.url));
+const BUNDLE = await bundledScript("verify/replay.ts");
 const RUN = `{"format":"chronik-run","version":1,"seed":7,"options":{"nodeCount":5},"viewAtUs":6000000}
 {"atUs":5000000,"kind":"kill","node":2}
 `;
@@ -27,9 +29,12 @@ beforeAll(() => {
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function replay(...args: readonly string[]) {
-  const command = ["--import", "tsx", join(ROOT, "verify/replay.ts")];
-  const { status, stdout, stderr } = spawnSync(process.execPath, [...command, ...args], {
+const replay = (...args: readonly string[]) => node(BUNDLE, ...args);
+const replayFromSource = (...args: readonly string[]) =>
+  node("--import", "tsx", "verify/replay.ts", ...args);
+
+function node(...args: readonly string[]) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
     cwd: ROOT,
     encoding: "utf8",
     // Imitates npm, which runs scripts in the project root.
@@ -40,7 +45,7 @@ function replay(...args: readonly string[]) {
 
 describe("npm run replay", () => {
   test("prints the same hash for a file and a link of the same run, even if the shell splits the argument", () => {
-    const file = replay("my", "run.jsonl");
+    const file = replayFromSource("my", "run.jsonl");
     expect(file.stdout).toMatch(/: seed 7, 1 actions, 6000000 us\ntrace hash [0-9a-f]{16}\n$/);
     const wrapped = `https://example.org/${LINK}>`.replace(/.{70}/g, "$& ").split(" ");
     expect(hashIn(replay(...wrapped).stdout)).toBe(hashIn(file.stdout));

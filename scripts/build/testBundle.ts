@@ -26,3 +26,25 @@ export function bundledPackage(): Promise<string> {
       symlinkSync(join(root, target), join(folder, link), "junction");
   });
 }
+
+/** The path of a bundle of one script in `verify`, for a test that starts it many times. `source` is relative to the root. */
+export async function bundledScript(source: string): Promise<string> {
+  const folder = await buildOnce(source.replaceAll("/", "-"), async (outDir) => {
+    // Most test files that import this module only wait for another process's bundle.
+    const { build } = await import("vite");
+    await build({
+      configFile: false,
+      logLevel: "warn",
+      publicDir: false,
+      resolve: { alias: { "@chronik/core": join(root, "core") } },
+      ssr: { noExternal: true },
+      build: {
+        ssr: join(root, source),
+        outDir,
+        emptyOutDir: false,
+        rolldownOptions: { output: { entryFileNames: "main.mjs", codeSplitting: false } },
+      },
+    });
+  });
+  return join(folder, "main.mjs");
+}
