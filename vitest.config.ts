@@ -16,6 +16,15 @@ const SIMULATED = new RegExp(
 /** Vitest starts large files first, but these may be small and run for minutes, with the other cores idle. */
 const LONG_TESTS = /\/verify\/.*\.slow\.|\.full\./;
 
+/** Most tests are too short to repay V8's inlining, and leave no idle core for its garbage collector's threads. */
+const SHORT_RUN_FLAGS = [
+  "--max-inlined-bytecode-size=100",
+  "--max-inlined-bytecode-size-cumulative=150",
+  "--no-flush-bytecode",
+  "--single-threaded-gc",
+  "--initial-old-space-size=512",
+];
+
 class LongTestsFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number => (LONG_TESTS.test(moduleId) ? 0 : 1);
@@ -42,6 +51,7 @@ export default defineConfig({
     execArgv: [
       "--min-semi-space-size=32",
       "--max-semi-space-size=64",
+      ...(IS_FULL_SCALE ? [] : SHORT_RUN_FLAGS),
       `--import=${new URL("scripts/stripTypes.mjs", import.meta.url)}`,
     ],
     sequence: { sequencer: LongTestsFirst },
