@@ -113,14 +113,3 @@ test("a hovered object is highlighted in every panel", async ({ cluster, page })
   await page.mouse.move(0, 0);
   await expect.poll(lit).toBeLessThan(during);
 });
-
-test("once n1's fsync finishes, the entry commits and the response arrives", async ({
-  cluster,
-}) => {
-  await cluster.open(ADDRESS);
-  await cluster.runFor(0.2);
-  await expect(cluster.partition("orders-1")).toHaveAccessibleName(
-    /in sync n2, n3, out of sync n4/,
-  );
-  await expect(cluster.requests().first()).toContainText(/offset \d+/);
-});

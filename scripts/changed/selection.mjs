@@ -78,6 +78,10 @@ export const FURTHER_TESTS = [
   [["src/scorecard", "ui/panels/scorecard"], specs("scorecard")],
   [["src/share", "ui/panels/share"], specs("share releases")],
   [["src/workshop", "ui/screens/workshop"], specs("workshop sandbox")],
+  [
+    ["src/navigation", "ui/controls", "ui/panels", "ui/scenes", "ui/screens/lab"],
+    ["src/app/lab.slow.test.ts"],
+  ],
   [["ui/controls"], specs("controls keyboard popovers time")],
   [["ui/panels"], specs("tools topics dialogs requestFaults")],
   [["ui/scenes"], ["src/lessons", ...specs("course labScenes board disk diagram paper")]],

@@ -89,6 +89,7 @@ describe("nodes", () => {
     await run(`Remove ${gone}`);
     const removal = new RegExp(`${gone}.*(left|removed|no longer)`);
     await runUntil(() => rows("What happened").some((row) => removal.test(row)));
+    await runUntil(() => node(gone).endsWith(", removed"));
     await expectReplayed();
   });
 
@@ -218,5 +219,21 @@ describe("topics", () => {
     expect(elements().find(({ tag }) => tag === "h1")?.text).toBe(
       `orders-0 waits for ${leader}&#x27;s session to expire.`,
     );
+  });
+});
+
+describe("scenarios", () => {
+  test("an event reports a client that is muted because of a slow disk", async () => {
+    await openLab("?scenario=slow-disk&paused=1");
+    await runFor(1);
+    const muted = rows("What happened").find((row) => row.includes("n1 stopped reading from c2: "));
+    expect(muted).toMatch(/\d+ bytes are waiting for its disk\./);
+  });
+
+  test("once n1's fsync finishes, the entry commits and the response arrives", async () => {
+    await openLab("?scenario=five-in-trouble");
+    await runFor(0.2);
+    expect(partition("orders-1")).toMatch(/in sync n2, n3, out of sync n4/);
+    expect(rows("Requests")[0]).toMatch(/offset \d+/);
   });
 });
