@@ -15,9 +15,7 @@ const specs = (names) => names.split(" ").map((name) => `e2e/${name}.spec.ts`);
 const SIMULATOR = [
   "core/machines",
   "core/actions",
-  "core/run",
   "core/world",
-  "core/sim",
   "core/clients",
   "core/invariants",
   "core/explore",
@@ -41,7 +39,7 @@ const STORED_FORMATS = [
  * @type {readonly Row[]}
  */
 export const FURTHER_TESTS = [
-  [SIMULATOR, SIMULATOR],
+  [[...SIMULATOR, "core/run", "core/sim"], SIMULATOR],
   [["core/host", "core/replicate", "releases.json", ...STORED_FORMATS], ["verify/compat"]],
   [["scripts", "docs", "package.json", "core/package.json"], ["verify/package"]],
   [["scripts"], ["scripts"]],
@@ -54,12 +52,7 @@ export const FURTHER_TESTS = [
   ],
   [
     ["core/replicate", "core/replicateCheck"],
-    [
-      "core/replicateCheck",
-      "core/host/replicate",
-      "verify/crashloop",
-      "verify/mutants/member.slow.test.ts",
-    ],
+    ["core/host/replicate", "verify/crashloop", "verify/mutants/member.slow.test.ts"],
   ],
   [["core/metadata"], ["core/broker"]],
   [["core/courses", "core/starters", "core/host/raftCheck", "core/raftCheck"], ["verify/nodes"]],
