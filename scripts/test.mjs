@@ -25,7 +25,6 @@ import { readOptions, refuse } from "./options.mjs";
 const USAGE = `Usage: npm run test [-- PATTERN...] [--shard N/COUNT]
        npm run test:changed [-- COMMIT]
 Runs the quick tests. npm run test:integration runs the slow ones, and npm run test:full runs all at full size.
-With --with-quick, test:integration runs the quick tests too, in less time than the two commands take.
 With patterns, runs the test files of any tier whose paths contain one. With --shard, runs one part of the tests.
 test:changed runs npm run check, the quick tests, and the slow tests near the changes since COMMIT. The default is
 the upstream branch, or the latest release if there is none.`;
@@ -46,10 +45,7 @@ const TIERS = {
   full: { unit: [], browser: [] },
 };
 
-/** One run of two tiers starts and warms up each test runner only once. */
-const WITH_QUICK = { unit: ["--exclude=**/*.full.test.ts"], browser: [] };
-
-/** The length of each tier's list of costliest files. */
+/** The length of the list of costliest files that ends a tier. */
 const COSTLIEST_FILES = 30;
 
 const { values, positionals } = readOptions(USAGE, {
@@ -58,14 +54,11 @@ const { values, positionals } = readOptions(USAGE, {
     full: { type: "boolean" },
     integration: { type: "boolean" },
     shard: { type: "string" },
-    "with-quick": { type: "boolean" },
   },
   allowPositionals: true,
 });
 if (values.changed && (positionals.length > 1 || Object.keys(values).length > 1))
   refuse("test:changed takes one commit at most, and no options.", USAGE);
-if (values["with-quick"] && (!values.integration || values.full || positionals.length > 0))
-  refuse("--with-quick applies only to npm run test:integration without patterns.", USAGE);
 const tier = values.changed ? "integration" : ["full", "integration"].find((name) => values[name]);
 const scale = tier ?? process.env.CHRONIK_TEST_SCALE ?? "quick";
 if (!Object.hasOwn(TIERS, scale))
@@ -117,7 +110,6 @@ function checkedShard(text) {
 
 function select() {
   if (values.changed) return nearChanges(positionals[0]);
-  if (values["with-quick"]) return WITH_QUICK;
   return isWholeTier ? TIERS[scale] : matching(positionals);
 }
 
@@ -214,7 +206,7 @@ function summarize() {
   rmSync(reports, { recursive: true, force: true });
   const specs = pages.flatMap(specsIn);
   // `.ci/run` repeats only the last lines of a failed step, so the failures must come after this list.
-  if (isWholeTier) sayCostliestFiles(unit?.testResults ?? [], specs);
+  if (isWholeTier) say(costliestFiles(unit?.testResults ?? [], specs));
   const passed = pages.reduce((sum, { stats }) => sum + stats.expected, unit?.numPassedTests ?? 0);
   const failures = [
     ...(unit?.testResults.flatMap(failedUnitTests) ?? []),
@@ -240,24 +232,22 @@ function summarize() {
  * The reports omit the time that a file takes to load, and to set up before its first test.
  *
  * @param {{ name: string, startTime: number, endTime: number }[]} unitFiles
- * @param {{ file: string, tags: string[], tests: { results: { duration: number }[] }[] }[]} specs
+ * @param {{ file: string, tests: { results: { duration: number }[] }[] }[]} specs
  */
-function sayCostliestFiles(unitFiles, specs) {
-  const costs = { quick: new Map(), slow: new Map(), full: new Map() };
-  const add = (kind, path, ms) => costs[kind].set(path, (costs[kind].get(path) ?? 0) + ms);
-  for (const { name, startTime, endTime } of unitFiles) {
-    const [, kind = "quick"] = /\.(slow|full)\.test\.ts$/.exec(name) ?? [];
-    add(kind, relative(root, name), endTime - startTime);
-  }
-  for (const { file, tags, tests } of specs) {
+function costliestFiles(unitFiles, specs) {
+  const costs = new Map(
+    unitFiles.map(({ name, startTime, endTime }) => [relative(root, name), endTime - startTime]),
+  );
+  for (const { file, tests } of specs) {
+    const path = join("e2e", file);
     for (const { duration } of tests.flatMap(({ results }) => results))
-      add(tags.includes("quick") ? "quick" : "slow", join("e2e", file), duration);
+      costs.set(path, (costs.get(path) ?? 0) + duration);
   }
-  for (const [kind, files] of Object.entries(costs)) {
-    if (files.size > 0) say(`The costliest files of the ${kind} tests, by elapsed time:`);
-    const costliest = [...files].toSorted(([, a], [, b]) => b - a).slice(0, COSTLIEST_FILES);
-    for (const [path, ms] of costliest) say(`${(ms / 1_000).toFixed(1).padStart(8)} s  ${path}`);
-  }
+  const lines = [...costs]
+    .toSorted(([, a], [, b]) => b - a)
+    .slice(0, COSTLIEST_FILES)
+    .map(([path, ms]) => `${(ms / 1_000).toFixed(1).padStart(8)} s  ${path}`);
+  return ["Costliest files, by the elapsed time of their tests:", ...lines].join("\n");
 }
 
 /** Null if the test runner did not run, or exited before writing its report. */
