@@ -1,4 +1,5 @@
 import { joinBytes } from "./bytes.ts";
+import { cached } from "./cached.ts";
 
 interface InParts {
   readonly parts: readonly Uint8Array[];
@@ -14,9 +15,7 @@ const JOINED: PropertyDescriptor = {
   enumerable: true,
   configurable: true,
   get(this: InParts): Uint8Array {
-    const bytes = joined.get(this) ?? joinBytes(this.parts);
-    joined.set(this, bytes);
-    return bytes;
+    return cached(joined, this, () => joinBytes(this.parts));
   },
 };
 

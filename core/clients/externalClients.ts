@@ -1,5 +1,6 @@
 import { assert } from "../base/assert.ts";
 import { decodeBase64 } from "../base/base64.ts";
+import { cached } from "../base/cached.ts";
 import { decodeRequest } from "../wire/index.ts";
 import type { Guests, GuestsWorld, SocketAnswer } from "./clientSide.ts";
 import type { ClientPayload } from "../machines/network/network.ts";
@@ -102,14 +103,11 @@ export class ExternalClients implements Guests {
   }
 
   #findOrAdd(clientId: string): ExternalClient {
-    let owner = this.#clients.get(clientId);
-    if (owner === undefined) {
+    return cached(this.#clients, clientId, () => {
       // Numbers up to `CLIENTS_MAX` are reserved for simulated clients.
       const client = CLIENTS_MAX + 1 + this.#clients.size;
-      owner = { client, clientId, socketCount: 0, requestCount: 0, answerCount: 0 };
-      this.#clients.set(clientId, owner);
-    }
-    return owner;
+      return { client, clientId, socketCount: 0, requestCount: 0, answerCount: 0 };
+    });
   }
 
   #socketOf(id: number): Socket {

@@ -1,3 +1,4 @@
+import { cached } from "../base/cached.ts";
 import { nodeName } from "../base/format.ts";
 import type { NodeId } from "../base/ids.ts";
 import type { Breach } from "./checker.ts";
@@ -64,9 +65,7 @@ export class Disks {
   }
 
   #diskOf(node: NodeId): DiskState {
-    const disk = this.#disks.get(node) ?? { generation: 0, losses: 0, harms: new Set() };
-    this.#disks.set(node, disk);
-    return disk;
+    return cached(this.#disks, node, () => ({ generation: 0, losses: 0, harms: new Set() }));
   }
 }
 

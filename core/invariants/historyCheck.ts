@@ -1,3 +1,4 @@
+import { cached } from "../base/cached.ts";
 import { NO_NODE } from "../base/ids.ts";
 import type { NodeId } from "../base/ids.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
@@ -191,9 +192,7 @@ function duplicatesIn(logs: Logs, idempotent: ReadonlySet<string>): Duplicate[] 
     const offsets = new Map<string, number[]>();
     for (const { offset, value } of log.values()) {
       if (value === null || !GENERATED.test(value)) continue;
-      const before = offsets.get(value);
-      if (before === undefined) offsets.set(value, [offset]);
-      else before.push(offset);
+      cached(offsets, value, () => []).push(offset);
     }
     for (const [value, at] of offsets) {
       if (at.length === 1) continue;

@@ -1,4 +1,5 @@
 // Checks the clients' history of a key-value store for linearizability: per key, at every response.
+import { cached } from "../base/cached.ts";
 import type { Rule } from "./checker.ts";
 import { type Access, findLegalOrder, fits, type KeyValue } from "./legalOrder.ts";
 
@@ -126,9 +127,7 @@ export class KeyHistory {
   }
 
   #register(key: string): Register {
-    const register = this.#registers.get(key) ?? { order: [], unplaced: [] };
-    this.#registers.set(key, register);
-    return register;
+    return cached(this.#registers, key, () => ({ order: [], unplaced: [] }));
   }
 }
 

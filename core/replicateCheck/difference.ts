@@ -1,4 +1,5 @@
 import { equalBytes } from "../base/bytes.ts";
+import { groupBy } from "../base/groupBy.ts";
 import { Fingerprints } from "./fingerprints.ts";
 import { bytesOf, contentOf, isObject, kindOf, namedPartsOf, unnamedPartsOf } from "./parts.ts";
 
@@ -75,11 +76,7 @@ export function differenceOf(
     if (ours.length !== theirs.length) return false;
     for (const prints of fingerprints) {
       if (ours.length === 0) break;
-      const groups = new Map<number, unknown[]>();
-      for (const item of theirs) {
-        const print = prints.of(item);
-        if (groups.get(print)?.push(item) === undefined) groups.set(print, [item]);
-      }
+      const groups = groupBy(theirs, (item) => prints.of(item));
       const unpaired: unknown[] = [];
       for (const item of ours) {
         const group = groups.get(prints.of(item)) ?? [];

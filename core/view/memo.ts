@@ -1,3 +1,4 @@
+import { cached } from "../base/cached.ts";
 import { isSameList, reuse } from "./reuse.ts";
 
 /**
@@ -28,18 +29,4 @@ export class Memos<Key, Value> {
   at(key: Key): Memo<Value> {
     return cached(this.#memos, key, () => new Memo());
   }
-}
-
-/** Returns the value that a `Map` or `WeakMap` holds for `key`, creating it on first use. */
-export function cached<Key, Value>(
-  cache: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
-  key: Key,
-  create: (key: Key) => NoInfer<Value>,
-): Value {
-  let value = cache.get(key);
-  if (value === undefined) {
-    value = create(key);
-    cache.set(key, value);
-  }
-  return value;
 }

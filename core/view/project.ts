@@ -1,3 +1,4 @@
+import { cached } from "../base/cached.ts";
 import { hexWord } from "../base/hex.ts";
 import type { NodeId } from "../base/ids.ts";
 import { metadataHash, originOf } from "../metadata/index.ts";
@@ -36,7 +37,7 @@ import {
 import { NodeChanges } from "./cluster/nodeChanges.ts";
 import { cutViews, linkViews, nodeView, writeView } from "./cluster/nodeView.ts";
 import { Outages } from "./cluster/outages.ts";
-import { cached, Memos } from "./memo.ts";
+import { Memos } from "./memo.ts";
 import type { Members } from "./cluster/nodeView.ts";
 import { jointView, RaftFold } from "./cluster/raftView.ts";
 import { readyView } from "./cluster/readyView.ts";

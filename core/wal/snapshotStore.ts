@@ -1,4 +1,5 @@
 import { assert, required } from "../base/assert.ts";
+import { cached } from "../base/cached.ts";
 import type { DiskCompletion, DiskOperation } from "./disk.ts";
 import {
   encodeSnapshot,
@@ -181,12 +182,7 @@ export class SnapshotStore {
   }
 
   #filesOf(group: number): GroupFiles {
-    let files = this.#groups.get(group);
-    if (files === undefined) {
-      files = { newestIndex: 0, superseded: [] };
-      this.#groups.set(group, files);
-    }
-    return files;
+    return cached(this.#groups, group, () => ({ newestIndex: 0, superseded: [] }));
   }
 
   #abortSave(isCreated: boolean): void {

@@ -2,7 +2,10 @@ import { unreachable } from "../base/assert.ts";
 import { NO_BYTES } from "../base/bytes.ts";
 import { offset } from "../base/ids.ts";
 import type { ClientRequest, ClientResponse } from "./apis.ts";
+import type { DescribedConsumerGroup } from "./apis/groups/consumerGroupDescribe.ts";
+import type { JoinGroupResponse } from "./apis/groups/joinGroup.ts";
 import type { OffsetFetchGroup } from "./apis/groups/offsetFetch.ts";
+import type { SyncGroupResponse } from "./apis/groups/syncGroup.ts";
 import { OPERATIONS_NOT_ASKED } from "./apis/metadata.ts";
 import { ErrorCode } from "./errorCode.ts";
 import { NO_TOPIC_ID } from "./schema.ts";
@@ -96,18 +99,11 @@ export function errorResponse(
         heartbeatIntervalMs: 0,
         assignment: null,
       };
-    case "consumerGroupDescribe": {
-      const nothing = {
-        ...error,
-        groupState: "",
-        groupEpoch: 0,
-        assignmentEpoch: 0,
-        assignorName: "",
-        members: [],
-        authorizedOperations: OPERATIONS_NOT_ASKED,
+    case "consumerGroupDescribe":
+      return {
+        api,
+        groups: request.groups.map((id) => undescribedGroup(id, errorCode, errorMessage)),
       };
-      return { api, groups: request.groups.map((groupId) => ({ groupId, ...nothing })) };
-    }
     case "offsetDelete":
       return { api, errorCode, partitions: each(request.partitions, {}) };
     case "alterPartitionReassignments":
@@ -142,19 +138,9 @@ export function errorResponse(
       return { api, coordinators: request.keys.map((key) => ({ key, ...nobody, ...error })) };
     }
     case "joinGroup":
-      return {
-        api,
-        errorCode,
-        generationId: -1,
-        protocolType: null,
-        protocolName: null,
-        leader: "",
-        skipAssignment: false,
-        memberId: request.memberId,
-        members: [],
-      };
+      return joinGroupError(request.memberId, errorCode);
     case "syncGroup":
-      return { api, errorCode, protocolType: null, protocolName: null, assignment: NO_BYTES };
+      return syncGroupError(errorCode);
     case "heartbeat":
     case "addOffsetsToTxn":
     case "endTxn":
@@ -244,4 +230,42 @@ export function errorResponse(
     default:
       return unreachable(request);
   }
+}
+
+export function joinGroupError(memberId: string, errorCode: ErrorCode): JoinGroupResponse {
+  return {
+    api: "joinGroup",
+    errorCode,
+    generationId: -1,
+    protocolType: null,
+    protocolName: null,
+    leader: "",
+    skipAssignment: false,
+    memberId,
+    members: [],
+  };
+}
+
+export function syncGroupError(errorCode: ErrorCode): SyncGroupResponse {
+  const nothing = { protocolType: null, protocolName: null, assignment: NO_BYTES };
+  return { api: "syncGroup", errorCode, ...nothing };
+}
+
+/** A group in a ConsumerGroupDescribe response that has only an error. */
+export function undescribedGroup(
+  groupId: string,
+  errorCode: ErrorCode,
+  errorMessage: string | null,
+): DescribedConsumerGroup {
+  return {
+    groupId,
+    errorCode,
+    errorMessage,
+    groupState: "",
+    groupEpoch: 0,
+    assignmentEpoch: 0,
+    assignorName: "",
+    members: [],
+    authorizedOperations: OPERATIONS_NOT_ASKED,
+  };
 }

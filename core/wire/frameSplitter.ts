@@ -1,4 +1,4 @@
-import { NO_BYTES, uninitializedBytes } from "../base/bytes.ts";
+import { int32At, NO_BYTES, uninitializedBytes } from "../base/bytes.ts";
 import { FRAME_BYTES_MAX } from "./protocol.ts";
 
 /** The size prefix of a frame. */
@@ -50,7 +50,7 @@ export class FrameSplitter {
         if (this.#heldBytes < SIZE_BYTES) break;
       }
       const isHeld = this.#heldBytes > 0;
-      const sizeBytes = isHeld ? sizeAt(this.#held, 0) : sizeAt(chunk, at);
+      const sizeBytes = isHeld ? int32At(this.#held, 0) : int32At(chunk, at);
       if (sizeBytes < 0 || sizeBytes > this.frameBytesMax) {
         const message = `frame size ${sizeBytes} is outside the range 0 to ${this.frameBytesMax}`;
         return { ok: false, offset: this.#offset, message };
@@ -86,8 +86,4 @@ export class FrameSplitter {
     this.#heldBytes = neededBytes;
     return end;
   }
-}
-
-function sizeAt(bytes: Uint8Array, at: number): number {
-  return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
 }

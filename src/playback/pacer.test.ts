@@ -1,7 +1,7 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { SentenceView, TimelineLineView, WaitView } from "@chronik/core/view";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { plainText } from "../../ui/shared/glyph/Rich.tsx";
 import { advanced, atRest, interrupted, paced } from "./pacer.ts";
 import type { PacedView } from "./pacer.ts";
 

@@ -1,6 +1,6 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { ActionBody } from "@chronik/core/sim";
 import { expect, test } from "vitest";
-import { plainText } from "../../ui/shared/glyph/Rich.tsx";
 import { app, frame, frames, openTabForEachTest, start } from "../testing/runningApp.ts";
 
 openTabForEachTest();

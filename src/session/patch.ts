@@ -1,3 +1,4 @@
+import { isRecord } from "@chronik/core/base/field";
 import { isSameList } from "@chronik/core/view";
 import type { WorldView } from "@chronik/core/view";
 
@@ -189,6 +190,3 @@ function applyList(previous: readonly unknown[], reader: PatchReader): unknown[]
   }
   return next;
 }
-
-const isRecord = (value: unknown): value is Data =>
-  typeof value === "object" && value !== null && !Array.isArray(value);

@@ -1,5 +1,6 @@
+import { plainText } from "@chronik/core/base/richText";
 import { flightLabel } from "@chronik/core/view";
-import type { FlightView, RichText } from "@chronik/core/view";
+import type { FlightView } from "@chronik/core/view";
 import type { Recording } from "./recording.ts";
 
 /**
@@ -17,7 +18,7 @@ export function perfettoTrace(recording: Recording): string {
       tracks.slice(node, "disk", label, startedAtUs, endsAtUs, { bytes, sync, lost }),
     ),
     ...recording.events.map(({ node, atUs, what, why }) =>
-      tracks.instant(node, textOf(what), atUs, { why: textOf(why) }),
+      tracks.instant(node, plainText(what), atUs, { why: plainText(why) }),
     ),
     ...recording.flights.flatMap((flight) => flightSlices(flight, recording.toUs, tracks)),
   ];
@@ -45,8 +46,6 @@ function flightSlices(flight: FlightView, endUs: number, tracks: Tracks): TraceE
 export function hasArrivedBy(flight: FlightView, atUs: number): boolean {
   return flight.lostAtUs === null && flight.heldAtUs === null && flight.arrivesAtUs <= atUs;
 }
-
-export const textOf = (text: RichText): string => text.map((part) => part.text).join("");
 
 /** The subset of the Trace Event Format that is used here. */
 interface TraceEvent {

@@ -1,5 +1,6 @@
+import { plainText } from "@chronik/core/base/richText";
 import { flightLabel } from "@chronik/core/view";
-import { hasArrivedBy, textOf } from "./perfetto.ts";
+import { hasArrivedBy } from "./perfetto.ts";
 import type { Recording } from "./recording.ts";
 
 /**
@@ -48,7 +49,8 @@ export function shivizLog(recording: Recording): string {
 function stepsOf({ events, flights, toUs }: Recording): readonly Step[] {
   const steps: Step[] = [];
   for (const { node, atUs, what } of events) {
-    if (node !== "") steps.push({ atUs, phase: 1, host: node, text: textOf(what), message: null });
+    if (node !== "")
+      steps.push({ atUs, phase: 1, host: node, text: plainText(what), message: null });
   }
   for (const flight of flights) {
     if (flight.kind === "heartbeat") continue;

@@ -1,3 +1,4 @@
+import { isRecord } from "@chronik/core/base/field";
 import type { Edit } from "@chronik/core/workshop";
 import { regionName, editedRegions } from "../../ui/screens/workshop/workshop.ts";
 
@@ -30,6 +31,3 @@ export function parseEdit(data: unknown, starter: Edit): ParsedEdit {
   }
   return { kind: "edit", edit };
 }
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);

@@ -1,3 +1,4 @@
+import { joinGroupError, syncGroupError } from "../../wire/errorResponse.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type {
   HeartbeatRequest,
@@ -16,7 +17,6 @@ import {
 import type { Group } from "../groups/group.ts";
 import type { GroupCoordinator } from "../groups/groupCoordinator.ts";
 import { joinMember } from "../groups/groupJoin.ts";
-import { joinGroupError, syncGroupError } from "../groups/groupResponses.ts";
 import { isSessionTimeoutAllowed } from "../groups/groupTimeouts.ts";
 import { encodeOffsetsRecord, isStorable } from "../groups/offsetsRecord.ts";
 import type { AnyGroup, Shard } from "../groups/shard.ts";

@@ -1,4 +1,5 @@
 import { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { cached } from "../../base/cached.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { leaderEpoch, offset } from "../../base/ids.ts";
 import { utf8Decode, utf8Encode } from "../../base/utf8.ts";
@@ -62,12 +63,8 @@ export class ArrivalStore implements DiskUser {
   }
 
   of(log: ReplicaLog): ArrivalTimes {
-    let times = this.#times.get(log);
-    if (times === undefined) {
-      times = new ArrivalTimes(log, this.#stored?.get(logId(log)), this.#config);
-      this.#times.set(log, times);
-    }
-    return times;
+    const create = () => new ArrivalTimes(log, this.#stored?.get(logId(log)), this.#config);
+    return cached(this.#times, log, create);
   }
 
   sample(nowMs: number): void {

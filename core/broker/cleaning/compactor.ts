@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import { decodeRecordBatch } from "../../wire/index.ts";
@@ -172,9 +173,7 @@ export class Compactor {
   }
 
   #settledPartOf(log: ReplicaLog): SettledPart {
-    const settled = this.#settled.get(log) ?? new SettledPart(log);
-    this.#settled.set(log, settled);
-    return settled;
+    return cached(this.#settled, log, () => new SettledPart(log));
   }
 }
 

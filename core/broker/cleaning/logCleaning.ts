@@ -1,4 +1,5 @@
 import { assert } from "../../base/assert.ts";
+import { cached } from "../../base/cached.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import { EMPTY_METADATA, partitionKeysOf } from "../../metadata/clusterMetadata.ts";
@@ -236,16 +237,12 @@ export class LogCleaning implements DiskUser {
     if (known?.topicId !== topicId) return undefined;
     if (this.#topicDefaults !== config.topicDefaults) this.#cleanings = new WeakMap();
     this.#topicDefaults = config.topicDefaults;
-    let cleaning = this.#cleanings.get(known);
-    if (cleaning === undefined) {
-      cleaning = topicCleaning(known, config);
-      if (staysInMemory) {
-        const share = Math.ceil(INTERNAL_SEGMENTS_BYTES / known.partitionCount);
-        cleaning = { ...cleaning, segmentBytes: Math.min(cleaning.segmentBytes, share) };
-      }
-      this.#cleanings.set(known, cleaning);
-    }
-    return cleaning;
+    return cached(this.#cleanings, known, () => {
+      const cleaning = topicCleaning(known, config);
+      if (!staysInMemory) return cleaning;
+      const share = Math.ceil(INTERNAL_SEGMENTS_BYTES / known.partitionCount);
+      return { ...cleaning, segmentBytes: Math.min(cleaning.segmentBytes, share) };
+    });
   }
 }
 

@@ -1,6 +1,7 @@
 import { copyBytes } from "../../base/bytes.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
+import { joinGroupError, syncGroupError } from "../../wire/errorResponse.ts";
 import type {
   HeartbeatRequest,
   LeaveGroupRequest,
@@ -17,12 +18,7 @@ import type { ConsumerTimingConfig } from "./consumerTiming.ts";
 import type { GroupEvent, RebalanceReason } from "./groupEvent.ts";
 import { assignedTo, GroupMembers } from "./groupMembers.ts";
 import type { Assignments, Member } from "./groupMembers.ts";
-import {
-  joinGroupError,
-  joinGroupResponse,
-  syncGroupError,
-  syncGroupResponse,
-} from "./groupResponses.ts";
+import { joinGroupResponse, syncGroupResponse } from "./groupResponses.ts";
 import type { GroupTimeouts } from "./groupTimeouts.ts";
 import type { CommittedOffset, GroupState, GroupView, MemberView } from "./groupView.ts";
 import { encodeOffsetsRecord } from "./offsetsRecord.ts";

@@ -1,12 +1,13 @@
 import { NO_BYTES } from "../../base/bytes.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
+import { joinGroupError } from "../../wire/errorResponse.ts";
 import type { JoinGroupRequest } from "../../wire/index.ts";
 import { clientOf } from "../outbox.ts";
 import type { Origin } from "../outbox.ts";
 import type { Group } from "./group.ts";
 import { copyOf, hasProtocols, hostOf } from "./groupMembers.ts";
 import type { Member } from "./groupMembers.ts";
-import { joinGroupError, joinGroupResponse } from "./groupResponses.ts";
+import { joinGroupResponse } from "./groupResponses.ts";
 
 /** From this version on, a new member must rejoin with its assigned member id (KIP-394). */
 export const MEMBER_ID_REQUIRED_VERSION = 4;

@@ -1,4 +1,3 @@
-import { NO_BYTES } from "../../base/bytes.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type { JoinGroupResponse, SyncGroupResponse } from "../../wire/index.ts";
 import type { GroupMembers, Member } from "./groupMembers.ts";
@@ -24,28 +23,9 @@ export function joinGroupResponse(
   };
 }
 
-export function joinGroupError(memberId: string, errorCode: ErrorCode): JoinGroupResponse {
-  return {
-    api: "joinGroup",
-    errorCode,
-    generationId: -1,
-    protocolType: null,
-    protocolName: null,
-    leader: "",
-    skipAssignment: false,
-    memberId,
-    members: [],
-  };
-}
-
 export function syncGroupResponse(
   { protocolType, protocolName }: GroupView,
   { assignment }: Member,
 ): SyncGroupResponse {
   return { api: "syncGroup", errorCode: ErrorCode.NONE, protocolType, protocolName, assignment };
-}
-
-export function syncGroupError(errorCode: ErrorCode): SyncGroupResponse {
-  const nothing = { protocolType: null, protocolName: null, assignment: NO_BYTES };
-  return { api: "syncGroup", errorCode, ...nothing };
 }

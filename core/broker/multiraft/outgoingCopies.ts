@@ -1,4 +1,5 @@
 import { NO_BYTES } from "../../base/bytes.ts";
+import { cached } from "../../base/cached.ts";
 import { offset } from "../../base/ids.ts";
 import type { NodeId, Offset, Term } from "../../base/ids.ts";
 import { lacksSpace } from "../../metadata/diskShortage.ts";
@@ -140,8 +141,7 @@ export class OutgoingCopies {
   }
 
   #originOf(log: ReplicaLog, to: NodeId, term: Term): Origin {
-    const origins = this.#origins.get(log) ?? new Map<NodeId, Origin>();
-    this.#origins.set(log, origins);
+    const origins = cached(this.#origins, log, () => new Map());
     const known = origins.get(to);
     if (known?.term === term) return known;
     const origin = { term, source: this.#sourceOf(log), isAcknowledged: false };
@@ -150,8 +150,7 @@ export class OutgoingCopies {
   }
 
   #sourceOf({ tombstoneRemoval, flushed }: ReplicaLog): Source {
-    const removalId = this.#removalIds.get(tombstoneRemoval) ?? ++this.#lastRemovalId;
-    this.#removalIds.set(tombstoneRemoval, removalId);
+    const removalId = cached(this.#removalIds, tombstoneRemoval, () => ++this.#lastRemovalId);
     return { removalId, compactedTo: flushed.compactedTo };
   }
 

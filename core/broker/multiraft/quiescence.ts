@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { NO_INDEX, NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId } from "../../base/ids.ts";
 import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
@@ -110,11 +111,9 @@ export class Quiescence {
   #sendHeartbeats(groups: Iterable<PartitionGroup>): void {
     const lists = new Map<NodeId, QuiescentGroup[]>();
     for (const { stoppedTimers } of groups) {
-      stoppedTimers?.followers?.forEach((listed, node) => {
-        const list = lists.get(node);
-        if (list === undefined) lists.set(node, [listed]);
-        else list.push(listed);
-      });
+      stoppedTimers?.followers?.forEach((listed, node) =>
+        cached(lists, node, () => []).push(listed),
+      );
     }
     for (const [node, list] of lists)
       this.#parts.out.sendRequest(node, { api: "groupHeartbeat", groups: list });

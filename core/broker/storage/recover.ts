@@ -1,4 +1,5 @@
 import { required, unreachable } from "../../base/assert.ts";
+import { cached } from "../../base/cached.ts";
 import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -188,12 +189,7 @@ function commitEarlierChanges(storage: MemoryStorage): void {
 }
 
 function groupOf(recovering: Map<number, RecoveredGroup>, group: number): RecoveredGroup {
-  let recovered = recovering.get(group);
-  if (recovered === undefined) {
-    recovered = new RecoveredGroup();
-    recovering.set(group, recovered);
-  }
-  return recovered;
+  return cached(recovering, group, () => new RecoveredGroup());
 }
 
 const UNTIL_REPAIRED = "This node does not serve or vote until it is repaired.";

@@ -1,4 +1,5 @@
 import { assert } from "../../base/assert.ts";
+import { cached } from "../../base/cached.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -160,13 +161,8 @@ export class RecoveredReplicas {
 
   #partOf(topic: string, partition: number): WalPart {
     const key = partitionKey(topic, partition);
-    let part = this.#parts.get(key);
-    if (part === undefined) {
-      // The record was written before topics had IDs.
-      part = emptyPart(topic, partition, NO_TOPIC_ID);
-      this.#parts.set(key, part);
-    }
-    return part;
+    // The part is missing if the record was written before topics had IDs.
+    return cached(this.#parts, key, () => emptyPart(topic, partition, NO_TOPIC_ID));
   }
 }
 

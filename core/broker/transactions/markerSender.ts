@@ -1,4 +1,5 @@
 import { assert } from "../../base/assert.ts";
+import { cached } from "../../base/cached.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
@@ -107,9 +108,7 @@ export class MarkerSender {
         hasEnded: false,
       };
       attempts.set(to, attempt);
-      const partitions = attempt.partitions.get(markers) ?? [];
-      attempt.partitions.set(markers, partitions);
-      partitions.push(one);
+      cached(attempt.partitions, markers, () => []).push(one);
       attempt.leaderEpochs.push({ ...one, leaderEpoch });
       markers.missing.set(one, attempt);
     }

@@ -1,4 +1,5 @@
 import { required } from "../../base/assert.ts";
+import { cached } from "../../base/cached.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AddedPartitions } from "../../wire/index.ts";
@@ -131,9 +132,7 @@ export class TransactionCoordinator {
     if (typeof outcome !== "number") {
       shard.write(outcome, (errorCode) => done(errorCode, outcome.next));
     } else if (mayWait && isTemporary(outcome) && this.#parts.clock.nowUs < deadlineUs) {
-      const held = this.#held.get(transactionalId) ?? [];
-      this.#held.set(transactionalId, held);
-      held.push({ request, deadlineUs });
+      cached(this.#held, transactionalId, () => []).push({ request, deadlineUs });
     } else if (isTemporary(outcome)) {
       done(outcome);
     } else {

@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/groupBy.ts";
 import { varintSize } from "../../base/varint.ts";
 import { INIT_PRODUCER_ID } from "../../clients/networkClient.ts";
 import { partitionOfKey } from "../../wire/partitioner.ts";
@@ -91,12 +92,10 @@ export class Producer {
     records: readonly Outgoing[],
     options: WriteOptions,
   ): Promise<void> {
-    const byPartition = new Map<number, Outgoing[]>();
-    for (const record of records) {
-      const partition = record.partition ?? this.#choosePartition(record, options);
-      if (!byPartition.has(partition)) byPartition.set(partition, []);
-      byPartition.get(partition)!.push(record);
-    }
+    const byPartition = groupBy(
+      records,
+      (one) => one.partition ?? this.#choosePartition(one, options),
+    );
     if (options.isSticky) this.#keylessCount++;
     const writes = Array.from(byPartition, (entry) => this.#enqueue(transport, ...entry, options));
     await allDone(writes);

@@ -2,7 +2,6 @@ import type { ActionBody, World } from "../../sim/index.ts";
 import type { ClusterOptions } from "./clusterOptions.ts";
 import type { Check } from "./conditions.ts";
 import type { Gateway } from "./gateway.ts";
-import type { Pacer } from "./pacer.ts";
 
 export { OWN_CLIENT_ID } from "../../sim/index.ts";
 
@@ -26,7 +25,6 @@ export interface ClusterContext {
   readonly options: ClusterOptions;
   readonly world: World;
   readonly gateway: Gateway;
-  readonly pacer: Pacer;
   /**
    * Takes an action and records it in the run.
    *

@@ -84,7 +84,6 @@ export class RunningCluster {
       options,
       world,
       gateway,
-      pacer: this.#pacer,
       act: (body) => {
         this.#throwIfHalted();
         throwIfRejected(this.#tryAct(body));

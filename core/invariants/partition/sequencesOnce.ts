@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { nodeName } from "../../base/format.ts";
 import type { ReplicaProbe, SequenceProbe } from "../brokerProbe.ts";
 import type { Evidence, Invariant, ReplicaChecker } from "../checker.ts";
@@ -59,12 +60,7 @@ export class SequencesOnce implements ReplicaChecker {
   }
 
   #producersOf(log: ReplicaProbe): Map<number, SequenceProbe> {
-    let producers = this.#producers.get(log);
-    if (producers === undefined) {
-      producers = new Map();
-      this.#producers.set(log, producers);
-    }
-    return producers;
+    return cached(this.#producers, log, () => new Map());
   }
 }
 

@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { Broker, BrokerInput, BrokerOutput } from "../../broker/index.ts";
 import { EMPTY_METADATA } from "../../metadata/clusterMetadata.ts";
@@ -42,8 +43,7 @@ export class ProtocolRules {
   started({ node, disk }: NodeProcess, broker: Broker): void {
     const checksDuties = this.#checksDuties;
     this.#adopt(broker);
-    const synced = this.#synced.get(node) ?? new SyncedLog(disk);
-    this.#synced.set(node, synced);
+    const synced = cached(this.#synced, node, () => new SyncedLog(disk));
     synced.catchUp();
     const report: Report = (rule, text, site) => {
       if (!this.#unreadable.has(synced) || !DISK_RULES.includes(rule))
@@ -130,8 +130,6 @@ export class ProtocolRules {
     this.#watches.get(node)?.raft.members.get(group)?.raft;
 
   #historyOf(group: number): GroupHistory {
-    const history = this.#groups.get(group) ?? new GroupHistory();
-    this.#groups.set(group, history);
-    return history;
+    return cached(this.#groups, group, () => new GroupHistory());
   }
 }

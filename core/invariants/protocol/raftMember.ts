@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { nodeName, nodeNames } from "../../base/format.ts";
 import { index, NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId } from "../../base/ids.ts";
@@ -241,8 +242,7 @@ export class RaftMember {
         ? `requested votes for term ${term}`
         : `granted its vote for term ${term} to ${nodeName(candidate)}`;
     const ballot = `${node} ${generation} ${term}`;
-    const earlier = history.votes.get(ballot) ?? candidate;
-    history.votes.set(ballot, earlier);
+    const earlier = cached(history.votes, ballot, () => candidate);
     if (earlier !== candidate)
       this.#report(ONE_VOTE, `${what}, but had voted for ${nodeName(earlier)} in that term`, {
         term,
@@ -379,8 +379,7 @@ export class RaftMember {
     if (!hasFirstConfig) return;
     const change = history.changes.findLast((each) => each <= at)!;
     const text = describeConfState(config);
-    const first = history.configs.get(change) ?? { node, text };
-    history.configs.set(change, first);
+    const first = cached(history.configs, change, () => ({ node, text }));
     if (first.text === text) return;
     const other = `${nodeName(first.node)} had ${first.text}`;
     this.#report(

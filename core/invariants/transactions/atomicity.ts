@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import type { Evidence } from "../checker.ts";
 import type { TransactionRecord } from "../../clients/history.ts";
 import type { LoggedTransaction } from "../partition/committedBatches.ts";
@@ -36,14 +37,12 @@ export class Atomicity {
     for (const sent of senders) {
       if (outcome === "committed" && !sent.isCommitRequested)
         return { sent, ...conflict(part, `c${sent.client} never asked to commit it`) };
-      const first = this.#firstParts.get(sent) ?? part;
-      this.#firstParts.set(sent, first);
+      const first = cached(this.#firstParts, sent, () => part);
       if (first.logged.outcome !== outcome) return { sent, ...torn(first, part) };
       if (outcome === "aborted") this.#committing.add(sent);
     }
     if (markerEpoch === producerEpoch) return null;
-    const first = this.#lastOfEpoch.get(`${producerId} ${producerEpoch}`) ?? part;
-    this.#lastOfEpoch.set(`${producerId} ${producerEpoch}`, first);
+    const first = cached(this.#lastOfEpoch, `${producerId} ${producerEpoch}`, () => part);
     return first.logged.outcome === outcome ? null : torn(first, part);
   }
 

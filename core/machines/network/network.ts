@@ -1,4 +1,5 @@
 import { assert } from "../../base/assert.ts";
+import { cached } from "../../base/cached.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { PeerMessage } from "../../broker/io.ts";
 import type { Ready } from "../../raft/ready.ts";
@@ -238,12 +239,7 @@ export class Network {
   }
 
   client(id: number): Endpoint {
-    let endpoint = this.#clients.get(id);
-    if (endpoint === undefined) {
-      endpoint = clientEndpoint(id);
-      this.#clients.set(id, endpoint);
-    }
-    return endpoint;
+    return cached(this.#clients, id, clientEndpoint);
   }
 
   send(from: Endpoint, to: Endpoint, payload: Payload, nowUs: number): Flight {
@@ -376,11 +372,7 @@ export class Network {
   }
 
   link(from: Endpoint, to: Endpoint): Link {
-    let links = this.#links.get(from);
-    if (links === undefined) {
-      links = new Map();
-      this.#links.set(from, links);
-    }
+    const links = cached(this.#links, from, () => new Map());
     let link = links.get(to);
     if (link === undefined) {
       link = this.#createLink(from, to);

@@ -1,4 +1,5 @@
 import { assert } from "../../base/assert.ts";
+import { cached } from "../../base/cached.ts";
 import { splitChance } from "../../base/chance.ts";
 import type { Chance } from "../../base/chance.ts";
 import { LinkFaults } from "./linkFaults.ts";
@@ -138,11 +139,9 @@ class InjectedNetworkFaults implements NetworkFaults, DeliveryOrder {
     const { from, to, payload } = this.#flight(message);
     const { network, seed, duplicated } = this.#world;
     const link = `${from.name}>${to.name}`;
-    let chance = this.#duplicateChances.get(link);
-    if (chance === undefined) {
-      chance = splitChance(seed, "duplicate", from.id, to.id);
-      this.#duplicateChances.set(link, chance);
-    }
+    const chance = cached(this.#duplicateChances, link, () =>
+      splitChance(seed, "duplicate", from.id, to.id),
+    );
     const { latencyMinUs, latencyMaxUs } = network.link(from, to);
     const arrivesAtUs = nowUs + chance.between(latencyMinUs, latencyMaxUs);
     duplicated(

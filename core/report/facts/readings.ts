@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { ErrorCode, readBatchHeader, splitBatches } from "../../wire/index.ts";
 import { OWN_CLIENT_ID } from "../../clients/requests/exchange.ts";
 import { isRequest } from "./clientRequests.ts";
@@ -158,9 +159,7 @@ class Readings {
 
   #open(name: string, isGroup: boolean, log: PartitionLog): Reading {
     const id = `${isGroup} ${log.topicId} ${log.key} ${name}`;
-    const reading = this.all.get(id) ?? { name, isGroup, log, fetches: [], commits: [] };
-    this.all.set(id, reading);
-    return reading;
+    return cached(this.all, id, () => ({ name, isGroup, log, fetches: [], commits: [] }));
   }
 }
 

@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import type { RequestRecord, WorldEvent } from "../../sim/index.ts";
 import type { AppliedMetadata } from "./appliedMetadata.ts";
 import { brokerEventView } from "../narration/events/brokerEventView.ts";
@@ -42,7 +43,7 @@ import { stateSentence } from "../narration/status/stateSentence.ts";
 import { WrittenLogs } from "../disk/writtenLogs.ts";
 import type { PartitionView } from "../model/partition.ts";
 import type { RequestView } from "../model/request.ts";
-import { cached, Memo } from "../memo.ts";
+import { Memo } from "../memo.ts";
 import { TransactionViews } from "./transactionViews.ts";
 
 const ADMIN_RESPONSES_MAX = 12;

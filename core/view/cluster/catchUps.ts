@@ -1,5 +1,5 @@
+import { cached } from "../../base/cached.ts";
 import type { WorldEvent } from "../../sim/index.ts";
-import { cached } from "../memo.ts";
 import type { CatchUpView } from "../model/log.ts";
 import { nodeName } from "../narration/richText.ts";
 import { partitionName } from "./eventContext.ts";

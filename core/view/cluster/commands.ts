@@ -1,9 +1,9 @@
+import { cached } from "../../base/cached.ts";
 import type { BrokerEvent } from "../../broker/event.ts";
 import { decodeEntryData } from "../../metadata/codec.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Entry } from "../../raft/message.ts";
 import { decodeCompressedBatch } from "../../wire/codecs.ts";
-import { cached } from "../memo.ts";
 import { recordsOfBatch } from "./recordReader.ts";
 
 /** The contents of an entry: a metadata command or, in a partition's group, records. */

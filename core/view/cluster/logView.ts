@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { range } from "../../base/numbers.ts";
 import type { Index } from "../../base/ids.ts";
 import type { Entry } from "../../raft/message.ts";
@@ -20,7 +21,6 @@ import type {
   QuorumView,
 } from "../model/log.ts";
 import type { Tone } from "../model/text.ts";
-import { cached } from "../memo.ts";
 
 /** The number of columns. The window follows the end of the longest log. */
 const LOG_COLUMNS_MAX = 12;

@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
 import { originOf } from "../../metadata/index.ts";
@@ -5,7 +6,7 @@ import type { PartitionChange, PartitionMetadata } from "../../metadata/index.ts
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { WorldEvent } from "../../sim/index.ts";
-import { cached, Memo } from "../memo.ts";
+import { Memo } from "../memo.ts";
 import type {
   DeletedPartitionView,
   EntryEffectView,

@@ -1,10 +1,10 @@
+import { cached } from "../../base/cached.ts";
 import type { Transaction } from "../../broker/transactions/transaction.ts";
 import { decodeTransaction } from "../../broker/transactions/transactionRecord.ts";
 import type { ProducerProbe } from "../../clients/clientProbe.ts";
 import type { History, RequestRecord } from "../../clients/history.ts";
 import type { WorldEvent } from "../../world/worldEvent.ts";
 import { decodeRecordBatch, errorName, isRetriable } from "../../wire/index.ts";
-import { cached } from "../memo.ts";
 import type { PartitionView } from "../model/partition.ts";
 import type {
   BlockView,

@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { RaftDecision } from "../../raft/trace.ts";
 import type { Flight } from "../../machines/network/network.ts";
@@ -5,7 +6,6 @@ import type { Delivery } from "../../world/causeLog.ts";
 import { Commands } from "../cluster/commands.ts";
 import { messageNoun } from "../cluster/flightView.ts";
 import { capitalize, entrySpan, nodeList, plainText, spelled } from "../narration/richText.ts";
-import { cached } from "../memo.ts";
 import { commandText } from "../narration/commandText.ts";
 import { distinct, member } from "./decisions.ts";
 

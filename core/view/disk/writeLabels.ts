@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { segmentOfFileName } from "../../wal/index.ts";
 import type { BrokerEvent } from "../../broker/event.ts";
 import type { DiskWrite, WorldEvent } from "../../sim/index.ts";
@@ -5,7 +6,6 @@ import type { DiskOperation } from "../../wal/disk.ts";
 import { count } from "../narration/richText.ts";
 import { partitionName } from "../cluster/eventContext.ts";
 import type { EventContext } from "../cluster/eventContext.ts";
-import { cached } from "../memo.ts";
 import type { WriteView } from "../model/node.ts";
 
 /** A write's contents, inferred from the preceding events. */

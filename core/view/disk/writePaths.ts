@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { hexWord } from "../../base/hex.ts";
 import type { DiskCrash, DiskFile, DiskProbe } from "../../machines/disk/diskFaults.ts";
 import type { WorldEvent } from "../../sim/index.ts";
@@ -10,7 +11,6 @@ import {
 } from "../../wal/index.ts";
 import { findReadableRecords } from "../../wal/tornTail.ts";
 import { RecordReader } from "../cluster/recordReader.ts";
-import { cached } from "../memo.ts";
 import type { DamageView, WritePathView, WrittenItemView } from "../model/writePath.ts";
 import { METADATA_LOG } from "../model/writePath.ts";
 import { nodeName } from "../narration/richText.ts";

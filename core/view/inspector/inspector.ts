@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import { hexOf } from "../../base/hex.ts";
 import type { Flight, RequestRecord } from "../../sim/index.ts";
 import { describeHit } from "../../clients/requests/faultText.ts";
@@ -14,7 +15,6 @@ import { nodeName } from "../narration/richText.ts";
 import type { Received, ServingEvents } from "./servingEvents.ts";
 import type { WorldSource } from "../source.ts";
 import type { RecordView } from "../model/record.ts";
-import { cached } from "../memo.ts";
 
 type Api = Parameters<typeof describeResponse>[1];
 

@@ -1,4 +1,5 @@
 import { nodeName } from "../../base/format.ts";
+import { range } from "../../base/numbers.ts";
 import type {
   Ladder,
   LadderArrow,
@@ -20,7 +21,6 @@ import {
   isAlive,
   isUnsynced,
   markerAt,
-  positions,
   transactionAt,
 } from "./member.ts";
 import type { Member } from "./member.ts";
@@ -413,7 +413,7 @@ function cutsOf(
   { cuts, cutLinks }: PlayedAction,
   nodeCount: number,
 ): { lane: number; label: string }[] {
-  const gaps = positions(0, nodeCount - 2).filter((lane) =>
+  const gaps = range(0, nodeCount - 2).filter((lane) =>
     cuts.some((nodes) => nodes.includes(lane + 1) !== nodes.includes(lane + 2)),
   );
   const links = cutLinks.flatMap(({ from, to }) => {

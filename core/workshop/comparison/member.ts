@@ -1,4 +1,5 @@
 import { index } from "../../base/ids.ts";
+import { range } from "../../base/numbers.ts";
 import type { Broker } from "../../broker/index.ts";
 import type { SequencedBatch } from "../../broker/replicas/sequencedBatch.ts";
 import type { PartitionKey } from "../../metadata/index.ts";
@@ -79,7 +80,7 @@ function readRaft({ raft, storage, wal }: Broker): Partial<Member> | null {
   if (raft === null || storage === null || wal === null) return null;
   const last = whole(raft.lastIndex);
   const first = Math.max(whole(raft.firstIndex), last - POSITIONS_MAX + 1);
-  const terms = positions(first, last).map((at) => whole(raft.termAt(index(at))));
+  const terms = range(first, last).map((at) => whole(raft.termAt(index(at))));
   // An edit can report entries as stored too early, so the WAL has the last word.
   const isSynced = (at: number): boolean =>
     storage.term(index(at)) === terms[at - first] &&
@@ -93,7 +94,7 @@ function readRaft({ raft, storage, wal }: Broker): Partial<Member> | null {
     first,
     terms,
     committed: whole(raft.commit),
-    synced: positions(first, last).findLast(isSynced) ?? first - 1,
+    synced: range(first, last).findLast(isSynced) ?? first - 1,
     members: raft.status().confState.voters,
   };
 }
@@ -111,8 +112,8 @@ function readReplica(broker: Broker, key: PartitionKey): Partial<Member> | null 
     whole(log.batches.findLast(({ baseOffset }) => baseOffset <= at)?.leaderEpoch);
   const records = {
     first,
-    terms: positions(first, last).map(epochAt),
-    transactions: positions(first, last).map((at) => transactionPart(log.batches, at)),
+    terms: range(first, last).map(epochAt),
+    transactions: range(first, last).map((at) => transactionPart(log.batches, at)),
     stableEnd: whole(log.lastStableOffset),
     committed: whole(log.highWatermark) - 1,
     synced: whole(log.durableEndOffset) - 1,
@@ -152,9 +153,6 @@ export function markerAt(member: Member, position: number): TransactionPart {
 const whole = (value: unknown): number =>
   typeof value === "number" && Number.isSafeInteger(value) && value > 0 ? value : 0;
 
-export const positions = (from: number, to: number): number[] =>
-  Array.from({ length: Math.max(0, to - from + 1) }, (_, at) => from + at);
-
 export const lastOf = ({ first, terms }: Member): number => first + terms.length - 1;
 
 export const isAlive = ({ condition }: Member): boolean =>
@@ -191,9 +189,9 @@ export function logChange(before: Member, after: Member, floor = 0): LogChange {
   const known = Math.max(from, before.first);
   const lastRemoved = Math.min(lastOf(before), known + POSITIONS_MAX);
   return {
-    removed: positions(known, lastRemoved).filter(differs),
-    added: positions(known, lastOf(after)).filter(differs),
-    committed: positions(
+    removed: range(known, lastRemoved).filter(differs),
+    added: range(known, lastOf(after)).filter(differs),
+    committed: range(
       Math.max(from, before.committed + 1),
       Math.min(after.committed, lastOf(after)),
     ),

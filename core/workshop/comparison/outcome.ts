@@ -1,4 +1,5 @@
 import { nodeName } from "../../base/format.ts";
+import { range } from "../../base/numbers.ts";
 import { ASSIGNMENTS_VALID, LOGS_BOUNDED, WRITES_ACKNOWLEDGED } from "../../invariants/rules.ts";
 import type { Verdict } from "../../explore/verdict.ts";
 import type { DifferenceContext, LogExcerpt } from "./comparison.ts";
@@ -7,7 +8,7 @@ import type { Fact } from "./facts.ts";
 import type { Focus } from "./focus.ts";
 import { CLIENT } from "./history.ts";
 import type { History, Moment } from "./history.ts";
-import { cellAt, hasWon, isAlive, isUnsynced, lastOf, positions, transactionAt } from "./member.ts";
+import { cellAt, hasWon, isAlive, isUnsynced, lastOf, transactionAt } from "./member.ts";
 import type { Member, Subject } from "./member.ts";
 import type { Side } from "./select.ts";
 
@@ -215,7 +216,7 @@ function excerptsOf(call: Moment, subject: Subject): readonly LogExcerpt[] {
     { node: call.node, member: call.before },
   ];
   const last = Math.max(...parties.map(({ member }) => lastOf(member)));
-  const shown = positions(Math.max(subject === null ? 1 : 0, last - EXCERPT_LENGTH + 1), last);
+  const shown = range(Math.max(subject === null ? 1 : 0, last - EXCERPT_LENGTH + 1), last);
   return parties.map(({ node, member }) => ({
     node: nodeName(node),
     role: roleText(member),

@@ -1,4 +1,5 @@
 import { VISIBLE_FAILURES } from "../bugs/checks.ts";
+import { paper } from "../bugs/classicsSources.ts";
 import type { Check, Exercise, Source } from "../task.ts";
 
 const RAFT = { kind: "exercise", group: "Build Raft" } as const;
@@ -19,10 +20,6 @@ const ISR_CHECK: Check = {
   options: { ...OPTIONS, skippedInvariants: ["logs-follow-leader"] },
   runs: 300,
 };
-
-function paper(place: string): Source {
-  return { title: `Raft paper, ${place}`, url: "https://raft.github.io/raft.pdf" };
-}
 
 const PROTOCOL_AWARE_RECOVERY: Source = {
   title: "Protocol-Aware Recovery for Consensus-Based Storage",

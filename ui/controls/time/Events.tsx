@@ -1,9 +1,9 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { EventView } from "@chronik/core/view";
 import { memo, useState } from "react";
 import type { KeyboardEvent, ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";
 import { useBrush } from "../../shared/brush.ts";
-import { plainText } from "../../shared/glyph/Rich.tsx";
 import { WholeNames } from "../../shared/glyph/WholeNames.tsx";
 import { isScrubbing } from "../../shared/isScrubbing.ts";
 import { formatSeconds } from "../../shared/timeText.ts";

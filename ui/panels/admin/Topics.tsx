@@ -1,3 +1,4 @@
+import { groupBy } from "@chronik/core/base/groupBy";
 import type { PartitionView } from "@chronik/core/view";
 import { Task } from "../../controls/form/Task.tsx";
 import { Word } from "../../shared/glyph/Word.tsx";
@@ -9,7 +10,7 @@ const NO_PARTITIONS: Readonly<Record<string, PartitionView>> = {};
 export function Topics() {
   const act = useAct();
   const partitions = useView((state) => state.world?.partitions ?? NO_PARTITIONS);
-  const topics = groupByTopic(partitions);
+  const topics = groupBy(Object.values(partitions), ({ topic }) => topic);
   return (
     <>
       <table className="facts-table small" aria-label="Topics">
@@ -28,10 +29,10 @@ export function Topics() {
           </tr>
         </thead>
         <tbody>
-          {topics.map(({ topic, count, first }) => (
+          {Array.from(topics, ([topic, [first, ...others]]) => (
             <tr key={topic}>
               <th scope="row">{topic}</th>
-              <td>{count}</td>
+              <td>{1 + others.length}</td>
               <td>{first.replicas.length - first.addingReplicas.length}</td>
               <td>{first.mode === "raft" ? "majority" : first.minInsyncReplicas}</td>
               <td>
@@ -67,20 +68,4 @@ export function Topics() {
       />
     </>
   );
-}
-
-interface Topic {
-  readonly topic: string;
-  readonly count: number;
-  readonly first: PartitionView;
-}
-
-function groupByTopic(partitions: Readonly<Record<string, PartitionView>>): readonly Topic[] {
-  const topics = new Map<string, Topic>();
-  for (const first of Object.values(partitions)) {
-    const known = topics.get(first.topic);
-    const count = (known?.count ?? 0) + 1;
-    topics.set(first.topic, { topic: first.topic, first: known?.first ?? first, count });
-  }
-  return [...topics.values()];
 }

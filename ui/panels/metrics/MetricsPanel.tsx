@@ -1,7 +1,7 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { EventView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { isPlain } from "../../controls/command/groupScope.ts";
-import { plainText } from "../../shared/glyph/Rich.tsx";
 import type { ComparedWorld, ComparisonState } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
 import { formatSeconds } from "../../shared/timeText.ts";

@@ -1,3 +1,4 @@
+import { groupBy } from "@chronik/core/base/groupBy";
 import type { LogCellView, LogRowView, NodeView, WorldView } from "@chronik/core/view";
 import { LANES_WINDOW_US } from "@chronik/core/view";
 import { sum } from "d3-array";
@@ -39,12 +40,9 @@ export function membersOf({ nodeNames, nodes, logs }: WorldView): Member[] {
 
 /** Groups the nodes by their side of the network partitions. */
 export function sidesOf(world: WorldView): Member[][] {
-  const sides = new Map<string, Member[]>();
-  for (const member of membersOf(world)) {
-    const key = world.cuts.map(({ nodes }) => nodes.includes(member.node.name)).join();
-    sides.set(key, [...(sides.get(key) ?? []), member]);
-  }
-  return [...sides.values()];
+  const sideOf = ({ node }: Member): string =>
+    world.cuts.map(({ nodes }) => nodes.includes(node.name)).join();
+  return [...groupBy(membersOf(world), sideOf).values()];
 }
 
 export const entryAt = (log: LogRowView | undefined, index: number): LogCellView | undefined =>

@@ -1,8 +1,8 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useView } from "../../pageContext.ts";
 import { ExplainedText } from "../../shared/glyph/ExplainedText.tsx";
-import { plainText } from "../../shared/glyph/Rich.tsx";
 import { openingText } from "../../shared/openingText.ts";
 
 /** A longer headline is set in smaller type, so that the ring keeps its size. */

@@ -1,3 +1,4 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { TimelineLineView, WaitView } from "@chronik/core/view";
 import { useRef, useState } from "react";
 import type { ReactNode } from "react";
@@ -6,7 +7,6 @@ import { usePage, useView } from "../../pageContext.ts";
 import { tenths } from "../../scenes/cluster/group.ts";
 import { WIDER_THAN_PHONE } from "../../shared/breakpoints.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
-import { plainText } from "../../shared/glyph/Rich.tsx";
 import { useList } from "../../shared/hooks/useList.ts";
 import { useMedia, useReadout } from "../../shared/hooks/useMotion.ts";
 import { setText } from "../../shared/setText.ts";

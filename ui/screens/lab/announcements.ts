@@ -1,6 +1,6 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { SentenceView } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
-import { plainText } from "../../shared/glyph/Rich.tsx";
 import { uneventfulText } from "./uneventfulText.ts";
 
 /** A line of the timeline waits this long, because it may still grow or become the headline. */

@@ -1,6 +1,6 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { PageState } from "../../page.ts";
 import { hasTag } from "../../script.ts";
-import { plainText } from "../../shared/glyph/Rich.tsx";
 import { openingText } from "../../shared/openingText.ts";
 import { isAsking, letterOf } from "../lesson/answers.ts";
 import type { LessonState } from "../lesson/lesson.ts";

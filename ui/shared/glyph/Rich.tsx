@@ -23,10 +23,6 @@ export function Rich({ text, plain = (words) => words }: RichProps) {
   );
 }
 
-export function plainText(text: RichText): string {
-  return text.map((part) => part.text).join("");
-}
-
 /** Selects or opens an object. For a term or an entry, shows the definition instead. */
 function ObjectButton({ text, id }: { text: string; id: string }) {
   const { dispatch, store } = usePage();

@@ -1,3 +1,4 @@
+import { joinGroupError, syncGroupError } from "../../../wire/errorResponse.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type { JoinGroupRequest, LeaveGroupRequest, SyncGroupRequest } from "../../../wire/index.ts";
 import { clientOf } from "../../outbox.ts";
@@ -6,7 +7,6 @@ import { Group } from "../group.ts";
 import type { Sender } from "../group.ts";
 import { MEMBER_ID_REQUIRED_VERSION } from "../groupJoin.ts";
 import { copyOf, hostOf } from "../groupMembers.ts";
-import { joinGroupError, syncGroupError } from "../groupResponses.ts";
 import { isStorable } from "../offsetsRecord.ts";
 import { toPartitionIds, SUBSCRIPTION } from "./classicFormats.ts";
 import type { ConsumerGroup } from "./consumerGroup.ts";

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../base/groupBy.ts";
 import type { JoinGroupRequest, TopicPartitions } from "../../../wire/index.ts";
 
 /** A topic id followed by a partition number, so that a recreated topic has different partitions. */
@@ -151,15 +152,9 @@ export function toIds(topics: readonly TopicPartitions[]): PartitionId[] {
 }
 
 export function toTopics(ids: Iterable<PartitionId>): TopicPartitions[] {
-  const byTopic = new Map<string, number[]>();
-  for (const id of ids) {
-    const { topicId, partition } = placeOf(id);
-    const partitions = byTopic.get(topicId) ?? [];
-    byTopic.set(topicId, partitions);
-    partitions.push(partition);
-  }
-  return Array.from(byTopic, ([topicId, partitions]) => {
-    return { topicId, partitions: partitions.sort((a, b) => a - b) };
+  const byTopic = groupBy(Array.from(ids, placeOf), ({ topicId }) => topicId);
+  return Array.from(byTopic, ([topicId, places]) => {
+    return { topicId, partitions: places.map(({ partition }) => partition).sort((a, b) => a - b) };
   });
 }
 

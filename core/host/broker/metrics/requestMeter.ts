@@ -1,3 +1,5 @@
+import { int32At } from "../../../base/bytes.ts";
+import { cached } from "../../../base/cached.ts";
 import type { BrokerInput, BrokerOutput } from "../../../broker/index.ts";
 import { apiOfKey } from "../../../wire/index.ts";
 import { nowUs } from "../clock.ts";
@@ -85,11 +87,7 @@ export class RequestMeter {
     const at = pending.findIndex((request) => request.correlationId === correlationId);
     const request = pending.splice(0, at + 1).at(-1);
     if (request === undefined) return;
-    let histogram = this.#histograms.get(request.apiKey);
-    if (histogram === undefined) {
-      histogram = new Histogram(BOUNDS);
-      this.#histograms.set(request.apiKey, histogram);
-    }
+    const histogram = cached(this.#histograms, request.apiKey, () => new Histogram(BOUNDS));
     histogram.observe((nowUs() - request.receivedAtUs) / 1_000_000);
   }
 }
@@ -99,6 +97,3 @@ function apiLabel(apiKey: number): string {
   const name = apiOfKey(apiKey) ?? "unknown";
   return `${name.charAt(0).toUpperCase()}${name.slice(1)}`;
 }
-
-const int32At = (bytes: Uint8Array, at: number): number =>
-  (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;

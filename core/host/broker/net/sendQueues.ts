@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { SocketAddress } from "node:net";
 import type { Socket } from "node:net";
+import { groupBy } from "../../../base/groupBy.ts";
 
 /** Node.js has no API for a socket's send queue, but Linux lists it in a file. */
 export const HAS_SEND_QUEUES: boolean = process.platform === "linux";
@@ -11,11 +12,7 @@ const ROW = /^ *\d+: (\w+):(\w+) (\w+):(\w+) \w+ (\w+):/gm;
 
 /** Returns the bytes that the kernel holds for each socket until the peer acknowledges them, where it reports them. */
 export async function readSendQueues(sockets: readonly Socket[]): Promise<Map<Socket, number>> {
-  const byPorts = new Map<string, Socket[]>();
-  for (const socket of sockets) {
-    const ports = `${socket.localPort} ${socket.remotePort}`;
-    byPorts.set(ports, [...(byPorts.get(ports) ?? []), socket]);
-  }
+  const byPorts = groupBy(sockets, ({ localPort, remotePort }) => `${localPort} ${remotePort}`);
   const queues = new Map<Socket, number>();
   for (const path of HAS_SEND_QUEUES ? TABLES : []) {
     const table = await readFile(path, "latin1").catch(() => "");

@@ -1,5 +1,5 @@
+import { cached } from "../../../base/cached.ts";
 import type { History, OperationRecord } from "../../../clients/history.ts";
-import { cached } from "../../memo.ts";
 import type { ReadBackView } from "../../model/partitionDetail.ts";
 import { nodeName } from "../../narration/richText.ts";
 import { Attempts, errorOf } from "./attempts.ts";

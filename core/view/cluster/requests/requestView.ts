@@ -1,3 +1,4 @@
+import { cached } from "../../../base/cached.ts";
 import { errorName } from "../../../wire/index.ts";
 import type { RequestOutcome, RequestRecord, WorldEvent } from "../../../sim/index.ts";
 import { errorReason } from "../../narration/errorReason.ts";
@@ -8,7 +9,6 @@ import { count, nodeName, seconds } from "../../narration/richText.ts";
 import { clientName, partitionName } from "../eventContext.ts";
 import type { EventContext } from "../eventContext.ts";
 import type { RequestView } from "../../model/request.ts";
-import { cached } from "../../memo.ts";
 
 const REQUESTS_MAX = 30;
 

@@ -1,3 +1,4 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { MessageView, RuleId, RuleView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { WhyButton } from "../../../controls/WhyButton.tsx";
@@ -6,7 +7,6 @@ import { useView } from "../../../pageContext.ts";
 import { isOnStage } from "../../../route.ts";
 import { hasTag } from "../../../script.ts";
 import { Icon } from "../../../shared/glyph/Icon.tsx";
-import { plainText } from "../../../shared/glyph/Rich.tsx";
 import { SourceLine, SourceLink } from "../../lesson/SourceLine.tsx";
 import { missingReason } from "../selection.ts";
 import { ComparedLogs } from "./ComparedLogs.tsx";

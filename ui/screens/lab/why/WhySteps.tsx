@@ -1,3 +1,4 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { Explanation } from "@chronik/core/view";
 import { useMemo, useState } from "react";
 import type { MouseEvent, ReactNode } from "react";
@@ -7,7 +8,6 @@ import { LoadError } from "../../../panels/notice/LoadError.tsx";
 import { Ladder, LaneHeads } from "../../../scenes/ladder/Ladder.tsx";
 import { frameOf } from "../../../scenes/ladder/model.ts";
 import { messageAt } from "../../../shared/brush.ts";
-import { plainText } from "../../../shared/glyph/Rich.tsx";
 import { useSize } from "../../../shared/hooks/useSize.ts";
 import { formatSeconds } from "../../../shared/timeText.ts";
 import { lanesOf, MARGIN, stepsLadder } from "./stepsLadder.ts";

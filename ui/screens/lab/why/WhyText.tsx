@@ -1,6 +1,6 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { ReactNode } from "react";
 import { useView } from "../../../pageContext.ts";
-import { plainText } from "../../../shared/glyph/Rich.tsx";
 
 /** The selected question and its answer. */
 export function WhyText(): ReactNode {

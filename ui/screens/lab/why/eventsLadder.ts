@@ -1,8 +1,8 @@
+import { plainText } from "@chronik/core/base/richText";
 import { flightLabel } from "@chronik/core/view";
 import type { FlightView, WorldView } from "@chronik/core/view";
 import { median } from "d3-array";
 import type { LadderModel, LaneMessage, LaneSpan, Rule } from "../../../scenes/ladder/model.ts";
-import { plainText } from "../../../shared/glyph/Rich.tsx";
 
 /** How many messages get a label, a line of their own, and any line at all. The newest are preferred. */
 const FULL_MAX = 32;

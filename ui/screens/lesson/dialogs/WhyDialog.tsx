@@ -1,6 +1,6 @@
+import { plainText } from "@chronik/core/base/richText";
 import type { ReactNode } from "react";
 import { usePage, useView } from "../../../pageContext.ts";
-import { plainText } from "../../../shared/glyph/Rich.tsx";
 import { WhySteps } from "../../lab/why/WhySteps.tsx";
 import { LessonDialog } from "./LessonDialog.tsx";
 
