@@ -1,3 +1,4 @@
+import { cached } from "../base/cached.ts";
 import { leaderEpoch, offset } from "../base/ids.ts";
 import type { LeaderEpoch, NodeId } from "../base/ids.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
@@ -99,7 +100,15 @@ export class Consumer implements Program {
     this.#member =
       group === null
         ? null
-        : new Membership(group, topic, options, host, network, this.#metadata, listener);
+        : new Membership({
+            group,
+            topic,
+            options,
+            host,
+            network,
+            metadata: this.#metadata,
+            listener,
+          });
     if (group === null) this.#assignAll();
     else if (sink === null) this.#scheduleAutoCommit();
     this.#scheduleRefresh();
@@ -238,7 +247,7 @@ export class Consumer implements Program {
       const isFound = position.offset >= 0;
       const node = (isFound ? this.#readReplicaOf(position) : null) ?? leader.node;
       if (isFound && this.#fetching.has(node)) continue;
-      addTo(isFound ? toFetch : toFind, node, position);
+      cached(isFound ? toFetch : toFind, node, () => []).push(position);
     }
     for (const [node, positions] of toFind) this.#resetOffsets(node, positions);
     for (const [node, positions] of toFetch) this.#fetch(node, positions);
@@ -570,10 +579,4 @@ const NO_POSITION = { offset: -1, lastEpoch: -1, committed: -1 } as const;
 function newPosition(partition: number): Position {
   const idle = { isInFlight: false, notBeforeUs: 0, readReplica: null };
   return { partition, topicId: NO_TOPIC_ID, ...NO_POSITION, ...idle };
-}
-
-function addTo(groups: Map<NodeId, Position[]>, node: NodeId, position: Position): void {
-  const group = groups.get(node);
-  if (group === undefined) groups.set(node, [position]);
-  else group.push(position);
 }

@@ -28,6 +28,17 @@ export interface MemberListener {
   failed(errorCode: ErrorCode): void;
 }
 
+/** What a member of either protocol gets from its consumer. */
+export interface MemberParts {
+  readonly group: string;
+  readonly topic: string;
+  readonly options: RunOptions;
+  readonly host: ClientHost;
+  readonly network: NetworkClient;
+  readonly metadata: MetadataCache;
+  readonly listener: MemberListener;
+}
+
 /** Whether a request would fail again with this error, unless the member handles it. */
 export function isFatal(errorCode: ErrorCode): boolean {
   return errorCode !== ErrorCode.NONE && !isRetriable(errorCode);
@@ -53,14 +64,8 @@ const HEARTBEATS_PER_SESSION = 3;
  */
 export class GroupMember {
   heartbeat: ConsumerProbe["heartbeat"];
-  readonly #group: string;
-  readonly #topic: string;
-  readonly #options: RunOptions;
+  readonly #parts: MemberParts;
   readonly #sessionTimeoutMs: number;
-  readonly #host: ClientHost;
-  readonly #network: NetworkClient;
-  readonly #metadata: MetadataCache;
-  readonly #listener: MemberListener;
   #state: "finding" | "joining" | "stable" | "over" = "finding";
   #coordinator: NodeId | null = null;
   #memberId = "";
@@ -70,23 +75,9 @@ export class GroupMember {
   /** Incremented at every protocol step, so that responses to earlier steps are ignored. */
   #round = 0;
 
-  constructor(
-    group: string,
-    topic: string,
-    options: RunOptions,
-    host: ClientHost,
-    network: NetworkClient,
-    metadata: MetadataCache,
-    listener: MemberListener,
-  ) {
-    this.#group = group;
-    this.#topic = topic;
-    this.#options = options;
-    this.#sessionTimeoutMs = consumerSessionTimeoutMs(options);
-    this.#host = host;
-    this.#network = network;
-    this.#metadata = metadata;
-    this.#listener = listener;
+  constructor(parts: MemberParts) {
+    this.#parts = parts;
+    this.#sessionTimeoutMs = consumerSessionTimeoutMs(parts.options);
     this.#findCoordinator();
   }
 
@@ -137,7 +128,7 @@ export class GroupMember {
     if (this.#state !== "stable") return;
     const counts = [...this.#assignedCounts];
     const isChanged = counts.some(
-      ([topic, count]) => this.#metadata.partitionCount(topic) !== count,
+      ([topic, count]) => this.#parts.metadata.partitionCount(topic) !== count,
     );
     if (isChanged) this.#rejoin();
   }
@@ -154,7 +145,7 @@ export class GroupMember {
     const request: ClientRequest = {
       api: "findCoordinator",
       keyType: CoordinatorType.GROUP,
-      keys: [this.#group],
+      keys: [this.#parts.group],
     };
     const facts = this.#requestFacts("findCoordinator");
     const onReply = (reply: Reply<ClientResponse>): void => {
@@ -171,17 +162,17 @@ export class GroupMember {
       if (this.#state === "stable") this.#scheduleHeartbeat();
       else this.#join();
     };
-    this.#network.send(this.#metadata.nextNode(), request, facts, onReply);
+    this.#parts.network.send(this.#parts.metadata.nextNode(), request, facts, onReply);
   }
 
   #join(): void {
     this.#state = "joining";
     const round = ++this.#round;
     const sessionTimeoutMs = this.#sessionTimeoutMs;
-    const metadata = encodeSubscription({ topics: [this.#topic] });
+    const metadata = encodeSubscription({ topics: [this.#parts.topic] });
     const request: ClientRequest = {
       api: "joinGroup",
-      groupId: this.#group,
+      groupId: this.#parts.group,
       sessionTimeoutMs,
       rebalanceTimeoutMs: sessionTimeoutMs,
       memberId: this.#memberId,
@@ -221,17 +212,19 @@ export class GroupMember {
       memberId,
       topics: decodeSubscription(metadata)?.topics ?? [],
     }));
-    this.#metadata.want(subscribed.flatMap(({ topics }) => topics));
+    this.#parts.metadata.want(subscribed.flatMap(({ topics }) => topics));
     // Refresh the metadata first; otherwise newly added partitions would be left unassigned.
-    this.#metadata.refresh(this.#topic, (hasResponse) => {
+    this.#parts.metadata.refresh(this.#parts.topic, (hasResponse) => {
       if (round !== this.#round) return;
       if (!hasResponse) return this.#assign(members);
       this.#assignedCounts = new Map(
         subscribed
           .flatMap(({ topics }) => topics)
-          .map((topic) => [topic, this.#metadata.partitionCount(topic)]),
+          .map((topic) => [topic, this.#parts.metadata.partitionCount(topic)]),
       );
-      const ranges = assignRanges(subscribed, (topic) => this.#metadata.partitionCount(topic));
+      const ranges = assignRanges(subscribed, (topic) =>
+        this.#parts.metadata.partitionCount(topic),
+      );
       const assignments = [...ranges].map(([memberId, assignment]) => ({
         memberId,
         assignment: encodeAssignment(assignment),
@@ -251,7 +244,7 @@ export class GroupMember {
       const { errorCode, assignment } = reply.response;
       if (errorCode !== ErrorCode.NONE) return this.#handleError(errorCode);
       this.#state = "stable";
-      this.#listener.assigned(decodeAssignment(assignment)?.get(this.#topic) ?? []);
+      this.#parts.listener.assigned(decodeAssignment(assignment)?.get(this.#parts.topic) ?? []);
       this.#scheduleHeartbeat();
     };
     const timeoutUs = this.#sessionTimeoutMs * 1_000 + JOIN_MARGIN_US;
@@ -261,8 +254,8 @@ export class GroupMember {
   #scheduleHeartbeat(): void {
     const round = this.#round;
     const afterUs = Math.floor((this.#sessionTimeoutMs * 1_000) / HEARTBEATS_PER_SESSION);
-    this.heartbeat = { atUs: this.#host.nowUs + afterUs, afterUs };
-    this.#host.startTimer(afterUs, () => {
+    this.heartbeat = { atUs: this.#parts.host.nowUs + afterUs, afterUs };
+    this.#parts.host.startTimer(afterUs, () => {
       if (round !== this.#round) return false;
       const request: ClientRequest = { api: "heartbeat", ...this.#identity() };
       this.#send(request, (reply) => {
@@ -303,7 +296,7 @@ export class GroupMember {
 
   #fail(errorCode: ErrorCode): void {
     this.end();
-    this.#listener.failed(errorCode);
+    this.#parts.listener.failed(errorCode);
   }
 
   #resumeHeartbeats(): void {
@@ -322,14 +315,14 @@ export class GroupMember {
     this.#state = "joining";
     const round = ++this.#round;
     if (!wasStable) return this.#retryLater(() => this.#join());
-    this.#listener.revoked(() => {
+    this.#parts.listener.revoked(() => {
       if (round === this.#round) this.#join();
     });
   }
 
   #retryLater(then: () => void): void {
     const round = ++this.#round;
-    this.#host.startTimer(this.#options.clientRetryBackoffUs, () => {
+    this.#parts.host.startTimer(this.#parts.options.clientRetryBackoffUs, () => {
       if (round !== this.#round) return false;
       then();
       return true;
@@ -338,11 +331,11 @@ export class GroupMember {
 
   #identity() {
     const { memberId, generation: generationId } = this;
-    return { groupId: this.#group, generationId, memberId, groupInstanceId: null };
+    return { groupId: this.#parts.group, generationId, memberId, groupInstanceId: null };
   }
 
   #requestFacts(api: GroupApi): RequestFacts {
-    return { kind: "group", api, group: this.#group };
+    return { kind: "group", api, group: this.#parts.group };
   }
 
   #send(
@@ -352,7 +345,7 @@ export class GroupMember {
     timeoutUs?: number,
   ): void {
     if (this.#coordinator === null) return this.#retryLater(() => this.#findCoordinator());
-    this.#network.send(this.#coordinator, request, facts, onReply, undefined, timeoutUs);
+    this.#parts.network.send(this.#coordinator, request, facts, onReply, undefined, timeoutUs);
   }
 }
 

@@ -1,14 +1,10 @@
 import type { NodeId } from "../base/ids.ts";
 import { CoordinatorType, ErrorCode } from "../wire/index.ts";
 import type { ClientRequest, ResponseOf } from "../wire/index.ts";
-import type { RunOptions } from "../machines/options/runOptions.ts";
 import type { ConsumerProbe } from "./clientProbe.ts";
-import type { ClientHost } from "./clientSide.ts";
 import { isFatal } from "./groupMember.ts";
-import type { Member, MemberListener } from "./groupMember.ts";
-import type { MetadataCache } from "./metadataCache.ts";
+import type { Member, MemberParts } from "./groupMember.ts";
 import { UNRECORDED } from "./networkClient.ts";
-import type { NetworkClient } from "./networkClient.ts";
 
 type Assignment = NonNullable<
   ResponseOf<"consumerGroupHeartbeat">["assignment"]
@@ -25,13 +21,7 @@ const LEAVING = -1;
 export class IncrementalMember implements Member {
   readonly memberId: string;
   heartbeat: ConsumerProbe["heartbeat"];
-  readonly #group: string;
-  readonly #topic: string;
-  readonly #options: RunOptions;
-  readonly #host: ClientHost;
-  readonly #network: NetworkClient;
-  readonly #metadata: MetadataCache;
-  readonly #listener: MemberListener;
+  readonly #parts: MemberParts;
   #coordinator: NodeId | null = null;
   #epoch = JOINING;
   #owned: Assignment = [];
@@ -47,23 +37,9 @@ export class IncrementalMember implements Member {
   /** Incremented for every heartbeat, which cancels the timer for the next one. */
   #round = 0;
 
-  constructor(
-    group: string,
-    topic: string,
-    options: RunOptions,
-    host: ClientHost,
-    network: NetworkClient,
-    metadata: MetadataCache,
-    listener: MemberListener,
-  ) {
-    this.memberId = `c${network.client}-${host.nowUs}`;
-    this.#group = group;
-    this.#topic = topic;
-    this.#options = options;
-    this.#host = host;
-    this.#network = network;
-    this.#metadata = metadata;
-    this.#listener = listener;
+  constructor(parts: MemberParts) {
+    this.memberId = `c${parts.network.client}-${parts.host.nowUs}`;
+    this.#parts = parts;
     this.#heartbeat();
   }
 
@@ -85,7 +61,7 @@ export class IncrementalMember implements Member {
   leave(then: () => void): void {
     this.end();
     if (this.#coordinator === null) return then();
-    this.#network.send(this.#coordinator, this.#request(LEAVING), UNRECORDED, () => then());
+    this.#parts.network.send(this.#coordinator, this.#request(LEAVING), UNRECORDED, () => then());
   }
 
   end(): void {
@@ -114,32 +90,37 @@ export class IncrementalMember implements Member {
     const owned = this.#owned;
     const request: ClientRequest =
       node === null
-        ? { api: "findCoordinator", keyType: CoordinatorType.GROUP, keys: [this.#group] }
+        ? { api: "findCoordinator", keyType: CoordinatorType.GROUP, keys: [this.#parts.group] }
         : this.#request(this.#epoch);
-    this.#network.send(node ?? this.#metadata.nextNode(), request, UNRECORDED, (reply) => {
-      this.#isInFlight = false;
-      if (this.#isOver) return;
-      const response = reply.kind === "answered" ? reply.response : null;
-      if (response?.api === "consumerGroupHeartbeat") return this.#answered(response, owned);
-      const found = response?.api === "findCoordinator" ? response.coordinators[0] : undefined;
-      if (found !== undefined && isFatal(found.errorCode)) return this.#fail(found.errorCode);
-      const nodeId = found?.nodeId ?? -1;
-      this.#coordinator = nodeId === -1 ? null : nodeId;
-      this.#isInSync = false;
-      this.#heartbeatAfter(nodeId === -1 ? this.#options.clientRetryBackoffUs : 1);
-    });
+    this.#parts.network.send(
+      node ?? this.#parts.metadata.nextNode(),
+      request,
+      UNRECORDED,
+      (reply) => {
+        this.#isInFlight = false;
+        if (this.#isOver) return;
+        const response = reply.kind === "answered" ? reply.response : null;
+        if (response?.api === "consumerGroupHeartbeat") return this.#answered(response, owned);
+        const found = response?.api === "findCoordinator" ? response.coordinators[0] : undefined;
+        if (found !== undefined && isFatal(found.errorCode)) return this.#fail(found.errorCode);
+        const nodeId = found?.nodeId ?? -1;
+        this.#coordinator = nodeId === -1 ? null : nodeId;
+        this.#isInSync = false;
+        this.#heartbeatAfter(nodeId === -1 ? this.#parts.options.clientRetryBackoffUs : 1);
+      },
+    );
   }
 
   #request(memberEpoch: number): ClientRequest {
     return {
       api: "consumerGroupHeartbeat",
-      groupId: this.#group,
+      groupId: this.#parts.group,
       memberId: this.memberId,
       memberEpoch,
       instanceId: null,
       rackId: null,
-      rebalanceTimeoutMs: this.#isInSync ? -1 : this.#options.groupSessionTimeoutMs,
-      subscribedTopicNames: this.#isInSync ? null : [this.#topic],
+      rebalanceTimeoutMs: this.#isInSync ? -1 : this.#parts.options.groupSessionTimeoutMs,
+      subscribedTopicNames: this.#isInSync ? null : [this.#parts.topic],
       subscribedTopicRegex: null,
       serverAssignor: null,
       topicPartitions: this.#isInSync && this.#reported === this.#owned ? null : this.#owned,
@@ -164,12 +145,12 @@ export class IncrementalMember implements Member {
       if (this.#owned.length > 0 || this.#isRevoking) return this.#reconcile();
     } else if (isFatal(errorCode)) return this.#fail(errorCode);
     else this.#coordinator = null;
-    this.#heartbeatAfter(this.#options.clientRetryBackoffUs);
+    this.#heartbeatAfter(this.#parts.options.clientRetryBackoffUs);
   }
 
   #fail(errorCode: ErrorCode): void {
     this.end();
-    this.#listener.failed(errorCode);
+    this.#parts.listener.failed(errorCode);
   }
 
   #reconcile(): void {
@@ -182,20 +163,20 @@ export class IncrementalMember implements Member {
       this.#isRevoking = false;
       if (this.#isOver) return;
       this.#owned = target;
-      this.#listener.assigned(partitions);
+      this.#parts.listener.assigned(partitions);
       this.#reconcile();
       this.#heartbeat();
     };
     const isKept = (partition: number): boolean => partitions.includes(partition);
     if (this.#owned.every((topic) => topic.partitions.every(isKept))) return adopt();
     this.#isRevoking = true;
-    this.#listener.revoked(adopt, isKept);
+    this.#parts.listener.revoked(adopt, isKept);
   }
 
   #heartbeatAfter(afterUs: number): void {
     const round = this.#round;
-    this.heartbeat = { atUs: this.#host.nowUs + afterUs, afterUs };
-    this.#host.startTimer(afterUs, () => {
+    this.heartbeat = { atUs: this.#parts.host.nowUs + afterUs, afterUs };
+    this.#parts.host.startTimer(afterUs, () => {
       if (round !== this.#round || this.#isOver) return false;
       this.#heartbeat();
       return true;

@@ -7,6 +7,7 @@ import { MIN_ISR } from "../metadata/minIsr.ts";
 import { ErrorCode, isRetriable, NO_TOPIC_ID } from "../wire/index.ts";
 import type {
   AdminResponse,
+  BatchHeader,
   ClientRequest,
   ClientResponse,
   CreatableTopic,
@@ -54,11 +55,7 @@ interface Operation<Invocation extends ClientOperation = ClientOperation> {
 }
 
 /** The fields of a batch by which a broker recognizes a retry. */
-interface Stamp {
-  readonly producerId: number;
-  readonly producerEpoch: number;
-  readonly baseSequence: number;
-}
+type Stamp = Pick<BatchHeader, "producerId" | "producerEpoch" | "baseSequence">;
 
 /** The client's identity as an idempotent producer. */
 interface Identity extends Omit<Stamp, "baseSequence"> {

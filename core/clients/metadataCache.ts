@@ -43,7 +43,6 @@ export class MetadataCache {
   readonly #leaders = new Map<PartitionKey, KnownLeader>();
   readonly #partitionCounts = new Map<string, number>();
   readonly #topicIds = new Map<string, string>();
-  readonly #topics = new Map<string, string>();
   #brokers: readonly NodeId[];
   #controller: NodeId | null = null;
   #lastQueried = -1;
@@ -74,11 +73,6 @@ export class MetadataCache {
     return this.#topicIds.get(topic) ?? NO_TOPIC_ID;
   }
 
-  /** The topic name of a response, which may carry only the topic ID. Returns "" for an unknown ID. */
-  topicOf(result: { readonly topic: string; readonly topicId: string }): string {
-    return result.topic === "" ? (this.#topics.get(result.topicId) ?? "") : result.topic;
-  }
-
   get controller(): NodeId | null {
     return this.#controller;
   }
@@ -98,8 +92,6 @@ export class MetadataCache {
   /** Forgets a topic that was deleted or recreated with a new ID. */
   forgetTopic(topic: string): void {
     this.#partitionCounts.delete(topic);
-    const id = this.#topicIds.get(topic);
-    if (id !== undefined) this.#topics.delete(id);
     this.#topicIds.delete(topic);
     for (const key of this.#leaders.keys()) {
       if (key.slice(0, key.lastIndexOf("-")) === topic) this.#leaders.delete(key);
@@ -196,7 +188,6 @@ export class MetadataCache {
       const before = this.#topicIds.get(topic);
       if (before !== undefined && before !== topicId) this.forgetTopic(topic);
       this.#topicIds.set(topic, topicId);
-      this.#topics.set(topicId, topic);
       this.#partitionCounts.set(topic, partitions.length);
       for (const { partition, leaderId, leaderEpoch } of partitions) {
         const key = partitionKey(topic, partition);

@@ -1,4 +1,5 @@
 import { assert } from "../base/assert.ts";
+import { cached } from "../base/cached.ts";
 import type { NodeId } from "../base/ids.ts";
 import { utf8Encode } from "../base/utf8.ts";
 import { ErrorCode, isRetriable } from "../wire/index.ts";
@@ -127,11 +128,7 @@ export class Producer implements Program {
   }
 
   #end(): void {
-    this.#state = "over";
-    for (const accumulator of this.#accumulators) {
-      for (const batch of [...accumulator.inFlight, ...accumulator.queue])
-        this.#fail(accumulator, batch);
-    }
+    this.#failAll("over");
     this.#network.closeAll();
   }
 
@@ -239,9 +236,7 @@ export class Producer implements Program {
       if (leader === undefined) this.#refresh();
       if (leader === undefined || (this.#inFlight.get(leader.node) ?? 0) >= IN_FLIGHT_MAX) continue;
       if (!accumulator.maySendTo(leader.node)) continue;
-      const accumulators = byNode.get(leader.node);
-      if (accumulators === undefined) byNode.set(leader.node, [accumulator]);
-      else accumulators.push(accumulator);
+      cached(byNode, leader.node, () => []).push(accumulator);
     }
     return byNode;
   }
@@ -304,7 +299,8 @@ export class Producer implements Program {
         this.#retryCount++;
         return accumulator.outOfOrder(batch, this.#host.nowUs + this.#backoffUs(batch));
       case ErrorCode.INVALID_PRODUCER_EPOCH:
-        return this.#failFatally();
+        // The producer was fenced, which is a fatal error.
+        return this.#failAll("failed");
       default:
         break;
     }
@@ -364,9 +360,8 @@ export class Producer implements Program {
     }
   }
 
-  /** The producer was fenced, which is a fatal error. */
-  #failFatally(): void {
-    this.#state = "failed";
+  #failAll(state: "failed" | "over"): void {
+    this.#state = state;
     for (const accumulator of this.#accumulators) {
       for (const batch of [...accumulator.inFlight, ...accumulator.queue])
         this.#fail(accumulator, batch);

@@ -1,4 +1,5 @@
 /** Explains a missed deadline by the node that is stuck, and by the exchange that it repeats. */
+import { cached } from "../base/cached.ts";
 import { formatSeconds } from "../base/format.ts";
 import { ENTRIES_APPLIED, LEADER_ELECTED, LOGS_BOUNDED } from "../invariants/rules.ts";
 import type { Verdict } from "../explore/verdict.ts";
@@ -135,8 +136,7 @@ function recurringRejections(trips: readonly RoundTrip[]): RoundTrip[][] {
     const key = fields[at]!.filter((field) => counts.get(field)! >= REPEATS_MIN)
       .sort()
       .join();
-    if (!sets.has(key)) sets.set(key, []);
-    sets.get(key)!.push(trip);
+    cached(sets, key, () => []).push(trip);
   }
   return [...sets.values()].filter((set) => {
     const [first, last] = [trips.indexOf(set[0]!), trips.indexOf(set.at(-1)!)];

@@ -1,3 +1,4 @@
+import { cached } from "../base/cached.ts";
 import { DirectiveError } from "./datadriven/arguments.ts";
 import { parseCommandLine } from "./datadriven/dataFile.ts";
 import type { Directive } from "./datadriven/dataFile.ts";
@@ -126,10 +127,9 @@ export class BaseObserver {
 const parsed = new Map<string, Pick<Directive, "args">>();
 
 function argumentsOf(text: string): Pick<Directive, "args"> {
-  const known = parsed.get(text);
-  if (known !== undefined) return known;
-  const line = parseCommandLine(`claim ${text}`);
-  if ("error" in line) throw new DirectiveError(line.error);
-  parsed.set(text, line);
-  return line;
+  return cached(parsed, text, () => {
+    const line = parseCommandLine(`claim ${text}`);
+    if ("error" in line) throw new DirectiveError(line.error);
+    return line;
+  });
 }

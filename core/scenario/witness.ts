@@ -1,3 +1,4 @@
+import { isEqual } from "../base/isEqual.ts";
 import type { Run } from "../run/run.ts";
 import { Observer } from "./observer.ts";
 
@@ -71,13 +72,7 @@ export class Witness {
       claims: claims.map((text) => observer.holds([text])),
       facts: facts.map((words) => observer.fact(words)),
     };
-    const before = this.#seen;
-    const isSame =
-      before !== null &&
-      before.atUs === atUs &&
-      before.claims.every((holds, at) => holds === seen.claims[at]) &&
-      before.facts.every((fact, at) => fact === seen.facts[at]);
-    this.#seen = isSame ? before : seen;
+    if (this.#seen === null || !isEqual(this.#seen, seen)) this.#seen = seen;
     return this.#seen;
   }
 }

@@ -1,3 +1,4 @@
+import { cached } from "../../base/cached.ts";
 import type { IsolationLevel } from "../../clients/isolation.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { FetchPartitionResponse } from "../../wire/index.ts";
@@ -111,8 +112,7 @@ export class Consumer {
       const leader = leaderOf(topic, known);
       // Without the epoch, a former leader would keep serving this consumer as a follower.
       const position = { partition, from, leaderEpoch: known.leaderEpoch };
-      if (!byLeader.has(leader)) byLeader.set(leader, []);
-      byLeader.get(leader)!.push(position);
+      cached(byLeader, leader, () => []).push(position);
     }
     // A leader that waits for records would delay the backlog of the others.
     const maxWaitMs = this.#isIdle || this.isAtEnd ? WAIT_MS : 0;

@@ -1,5 +1,6 @@
 /** Decides which values a copy preserves. The rules are the same on every version of Node.js. */
 import { inspect, isDeepStrictEqual, types } from "node:util";
+import { groupBy } from "../../../base/groupBy.ts";
 import { DICTIONARY_CLUSTER_VERSION } from "../../../replicate/cluster.ts";
 import { stepOf, VersionTooLow } from "../../../replicate/codec.ts";
 import type { Role } from "../../../replicate/codec.ts";
@@ -250,13 +251,9 @@ function isDetached(buffer: ArrayBuffer): boolean {
 /** Views that only lie in one buffer are fine, because Node.js puts unrelated small ones into a pool. */
 function overlapIn(binaries: readonly object[]): object | null {
   if (binaries.length < 2) return null;
-  const groups = new Map<object, Partial<ArrayBufferView>[]>();
-  for (const binary of binaries as readonly Partial<ArrayBufferView>[]) {
-    if (binary.byteLength === 0) continue;
-    const buffer = bufferOf(binary);
-    if (groups.get(buffer)?.push(binary) === undefined) groups.set(buffer, [binary]);
-  }
-  for (const group of groups.values()) {
+  const views: readonly Partial<ArrayBufferView>[] = binaries;
+  const filled = views.filter(({ byteLength }) => byteLength !== 0);
+  for (const group of groupBy(filled, bufferOf).values()) {
     let end = 0;
     for (const binary of group.sort((a, b) => (a.byteOffset ?? 0) - (b.byteOffset ?? 0))) {
       const { byteOffset = 0, byteLength = 0 } = binary;
