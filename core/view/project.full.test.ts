@@ -182,7 +182,6 @@ describe("the view of a run", () => {
       state: "error",
       errorName: "NOT_LEADER_OR_FOLLOWER",
       errorCode: 6,
-      leaderHint: partition!.leader,
       text: `${partition!.leader} is the partition leader`,
     });
   });

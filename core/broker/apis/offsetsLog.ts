@@ -1,4 +1,3 @@
-import type { NodeId } from "../../base/ids.ts";
 import { partitionKey, topicOfId } from "../../metadata/clusterMetadata.ts";
 import { dynamicConfigsOf } from "../../metadata/dynamicConfigs.ts";
 import type { GroupHash, OtherOptions } from "../../metadata/index.ts";
@@ -23,10 +22,6 @@ export class OffsetsLog extends InternalLog implements OffsetsTopic {
 
   override get writeTimeoutUs(): number {
     return offsetsCommitTimeoutUs(this.#context.config);
-  }
-
-  get self(): NodeId {
-    return this.#context.config.id;
   }
 
   get groupHash(): GroupHash | null {

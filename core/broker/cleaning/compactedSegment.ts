@@ -40,8 +40,6 @@ export class CompactedSegment {
   #open: Open | null = null;
   recordsBefore = 0;
   recordsAfter = 0;
-  bytesBefore = 0;
-  bytesAfter = 0;
   /** True if a batch could not be decoded, in which case all of its records were kept. */
   hasUnreadable = false;
   /** True if at least one batch was rewritten. */
@@ -53,7 +51,6 @@ export class CompactedSegment {
 
   /** Adds the log's next batch. */
   add(bytes: Uint8Array): void {
-    this.bytesBefore += bytes.length;
     const decoded = this.#rules.decode(bytes);
     if (!decoded.ok) {
       this.hasUnreadable = true;
@@ -102,7 +99,6 @@ export class CompactedSegment {
   }
 
   #push(bytes: Uint8Array): void {
-    this.bytesAfter += bytes.length;
     this.#batches.push(bytes);
   }
 

@@ -1,11 +1,9 @@
-import type { NodeId } from "../../base/ids.ts";
 import type { GroupHash, OtherOptions, TopicMetadata } from "../../metadata/index.ts";
 import type { AddedPartitions, ErrorCode } from "../../wire/index.ts";
 import type { CoordinatorTopic } from "../coordinator/coordinatorTopic.ts";
 
 /** The group coordinator's access to the offsets topic and the cluster metadata. */
 export interface OffsetsTopic extends CoordinatorTopic {
-  readonly self: NodeId;
   /** The hash that `partitionOfKey` uses, fixed when the topic was created. */
   readonly groupHash: GroupHash | null;
   /** How long the offsets of an unused group are kept (offsets.retention.minutes). Default: 7 days. */

@@ -42,7 +42,7 @@ const NAME_LENGTH_MAX = 24;
 
 /** An entry that expires producers has no records. */
 function recordsIn(data: Uint8Array): EntryCommand {
-  const records = recordsOfBatch(decodeCompressedBatch(data), true);
+  const records = recordsOfBatch(decodeCompressedBatch(data));
   return {
     kind: "records",
     names: records.map(({ key, value }) => (key || value).slice(0, NAME_LENGTH_MAX)),

@@ -10,7 +10,6 @@ import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { LeaderProposed } from "../decisions/leaderReason.ts";
 import { obstacleTo } from "./obstacle.ts";
 import type { LogHistoryView } from "../model/log.ts";
-import type { PartitionView } from "../model/partition.ts";
 import type { DiskChange } from "../model/node.ts";
 import { isMajority } from "../narration/majority.ts";
 import type { Camp, Configuration } from "../narration/majority.ts";
@@ -56,7 +55,6 @@ export interface PartitionContext {
   readonly leaderProposals: Map<number, LeaderProposed>;
   /** The highest value that any leader has reported so far; a new leader may not know it yet. */
   highWatermark: number;
-  lastChange?: NonNullable<PartitionView["lastChange"]>;
 }
 
 /** A broker's lookup of a partition leader while handling a request. */
@@ -160,7 +158,7 @@ export class EventContext {
     } else if (what.kind === "produceDecided" || what.kind === "fetchRefused") {
       const lookup = { id: event.id, atUs: event.atUs, node: event.node, event: what };
       this.lookups = [...this.lookups, lookup].slice(-LOOKUPS_MAX);
-    } else this.#observeBroker(event.node, what as BrokerEvent, event.atUs);
+    } else this.#observeBroker(event.node, what as BrokerEvent);
   }
 
   actorOf(action: Action): string {
@@ -392,7 +390,7 @@ export class EventContext {
     node.role = "follower";
   }
 
-  #observeBroker(id: NodeId, event: BrokerEvent, atUs: number): void {
+  #observeBroker(id: NodeId, event: BrokerEvent): void {
     const node = this.node(id);
     switch (event.kind) {
       case "recovered":
@@ -482,7 +480,7 @@ export class EventContext {
         this.partitionOf(event)?.leaderProposals.set(event.leader, event);
         break;
       case "commandApplied":
-        if (event.index > this.appliedIndex) this.#apply(event, atUs);
+        if (event.index > this.appliedIndex) this.#apply(event);
         break;
       default:
         break;
@@ -504,21 +502,21 @@ export class EventContext {
     this.leaders.set(event.term, id);
   }
 
-  #apply(event: Extract<BrokerEvent, { kind: "commandApplied" }>, atUs: number): void {
+  #apply(event: Extract<BrokerEvent, { kind: "commandApplied" }>): void {
     const { index, command, noOpReason, changes } = event;
     this.appliedIndex = index;
     if (noOpReason !== null) return;
     if (command.kind === "fenceBroker" || command.kind === "unfenceBroker") {
       this.node(command.node).isFenced = command.kind === "fenceBroker";
     }
-    for (const change of changes) this.#changePartition(change, atUs);
+    for (const change of changes) this.#changePartition(change);
     const partition = "partition" in command ? this.partitionOf(command) : undefined;
     if (command.kind === "updateIsr") partition?.isrReasons.clear();
     if (command.kind === "setPartitionLeader" && command.unclean && partition !== undefined)
       partition.highWatermark = 0;
   }
 
-  #changePartition({ before, after }: PartitionChange, atUs: number): void {
+  #changePartition({ before, after }: PartitionChange): void {
     if (after === null) {
       this.partitions.delete(partitionName(before.topic, before.partition));
       return;
@@ -534,10 +532,6 @@ export class EventContext {
       return;
     }
     partition.metadata = after;
-    const moved = (node: NodeId): boolean => before.isr.includes(node) !== after.isr.includes(node);
-    const isElected = after.leader !== before.leader && after.leader !== 0;
-    const node = isElected ? after.leader : [...before.isr, ...after.isr].find(moved);
-    if (node !== undefined) partition.lastChange = { node: nodeName(node), atUs };
   }
 }
 
@@ -551,11 +545,9 @@ function logHistoryChange({ event, atUs }: WorldEvent): LogHistoryView | null {
     case "snapshotInstalled":
       return { install: { atUs, from: nodeName(event.from), index: event.index } };
     case "voteGranted":
-    case "voteRefused": {
-      const refusal = event.kind === "voteRefused" ? event.reason : null;
-      const { term, preVote: isPreVote } = event;
-      return { vote: { atUs, candidate: nodeName(event.candidate), term, isPreVote, refusal } };
-    }
+      return { vote: { refusal: null } };
+    case "voteRefused":
+      return { vote: { refusal: event.reason } };
     default:
       return null;
   }

@@ -35,7 +35,7 @@ export class RecordReader {
   }
 
   #read(bytes: Uint8Array): Read {
-    const durable = recordsOfBatch(this.#decode(bytes), true);
+    const durable = recordsOfBatch(this.#decode(bytes));
     return { durable, notDurable: durable.map((record) => ({ ...record, durable: false })) };
   }
 
@@ -53,7 +53,6 @@ export class RecordReader {
 /** Returns no records if decoding failed. Brokers validate batches, so only a missing codec can cause that. */
 export function recordsOfBatch(
   decoded: ReturnType<typeof decodeRecordBatch>,
-  durable: boolean,
 ): readonly RecordView[] {
   if (!decoded.ok) return [];
   const { header, records } = decoded.batch;
@@ -63,7 +62,7 @@ export function recordsOfBatch(
     leaderEpoch: header.leaderEpoch,
     key: isMarker ? "" : decodeText(record.key),
     value: isMarker ? markerText(record) : decodeText(record.value),
-    durable,
+    durable: true,
     ...(header.baseSequence >= 0 && {
       sequence: header.baseSequence + record.offset - header.baseOffset,
     }),

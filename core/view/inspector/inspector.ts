@@ -127,7 +127,7 @@ export class Inspector {
     if (!batches.ok) return;
     for (const batch of batches.batches) {
       flat.push(...batchFields(batch, batch.byteOffset - frame.byteOffset, depth + 1));
-      records.push(...recordsOfBatch(decodeCompressedBatch(batch), true));
+      records.push(...recordsOfBatch(decodeCompressedBatch(batch)));
     }
   }
 }

@@ -2,6 +2,7 @@ import { isLinkCut } from "@chronik/core/base";
 import type { CutView, LinkView } from "@chronik/core/view";
 import { memo, useMemo } from "react";
 import type { ReactNode } from "react";
+import type { Spot } from "../../controls/gesture/nearest.ts";
 import { Scissors } from "../../shared/glyph/Scissors.tsx";
 import { useList } from "../../shared/hooks/useList.ts";
 import { useAct, usePage, useView } from "../../pageContext.ts";
@@ -90,13 +91,6 @@ export const Links = memo(function Links(props: LinksProps): ReactNode {
     if (!names.includes(one.from) || !names.includes(one.to)) return null;
     const lane = laneBetween(one.from, one.to);
     if (hasWalls && one.isCut) {
-      const middle = pointAt(lane, 0.5);
-      const along = direction(...lane);
-      const across = (by: number): End => ({
-        x: middle.x + along.y * by,
-        y: middle.y - along.x * by,
-        gap: 0,
-      });
       const stop = pointAt(lane, 0.46);
       return (
         <g key={one.id} className="cluster-note" aria-hidden="true">
@@ -105,7 +99,7 @@ export const Links = memo(function Links(props: LinksProps): ReactNode {
           )}
           <path
             className="cluster-wall is-short"
-            d={pathOf([across(-1.2 * em), across(1.2 * em)])}
+            d={pathOf([beside(lane, -1.2 * em), beside(lane, 1.2 * em)])}
           />
           <LaneLabel layout={layout} lane={lane} gap={1.6 * em}>
             {`${one.from} ${isBothWays ? "↔" : "→"} ${one.to} cut`}
@@ -280,13 +274,7 @@ export function CutHint({ layout: { seats } }: { layout: RingLayout }): ReactNod
   const at = Math.floor(seats.length / 2);
   const [from, to] = [seats[at], seats[(at + 1) % seats.length]];
   if (hasFault || from === undefined || to === undefined || from === to) return null;
-  const middle = pointAt([from, to], 0.5);
-  const along = direction(from, to);
-  const outward = (by: number): End => ({
-    x: middle.x + along.y * by,
-    y: middle.y - along.x * by,
-    gap: 0,
-  });
+  const outward = (by: number): Spot => beside([from, to], by);
   const { x, y } = outward(42);
   if (y + 32 > height) return null;
   return (
@@ -300,4 +288,11 @@ export function CutHint({ layout: { seats } }: { layout: RingLayout }): ReactNod
       </Label>
     </g>
   );
+}
+
+/** The point at this distance from the middle of a lane, at a right angle to it. */
+function beside(lane: Lane, by: number): Spot {
+  const middle = pointAt(lane, 0.5);
+  const along = direction(...lane);
+  return { x: middle.x + along.y * by, y: middle.y - along.x * by };
 }

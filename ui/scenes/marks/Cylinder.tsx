@@ -8,15 +8,14 @@ interface CylinderProps {
   readonly height: number;
   /** The height of the lid; contents go below it. */
   readonly lid: number;
-  readonly mark?: string;
 }
 
 /** A disk. */
-export function Cylinder({ x, y, width, height, lid, mark = "disk" }: CylinderProps): ReactNode {
+export function Cylinder({ x, y, width, height, lid }: CylinderProps): ReactNode {
   const arc = `a${width / 2} ${lid / 2} 0 0`;
   const start = `M${x} ${y + lid / 2}`;
   return (
-    <g className="mark-vessel" data-mark={mark}>
+    <g className="mark-vessel" data-mark="disk">
       <path d={`${start}${arc} 1 ${width} 0v${height - lid}${arc} 1 ${-width} 0z`} />
       <path fill="none" d={`${start}${arc} 0 ${width} 0`} />
     </g>

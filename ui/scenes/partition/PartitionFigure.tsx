@@ -86,7 +86,7 @@ export function PartitionFigure({ picture }: { readonly picture: PartitionPictur
 function watermarkOf(at: number, { picture, layout: { rows, row } }: PartProps) {
   const [own = null, next] = picture.replicas
     .slice(at, at + 2)
-    .map((one) => one.ownHighWatermark ?? (one.isInIsr ? picture.highWatermark?.offset : null));
+    .map((one) => one.ownHighWatermark ?? (one.isInIsr ? picture.highWatermark.offset : null));
   const [place, below] = [rows[at]!, rows[at + 1]];
   const hasText =
     place.hasCaptions ||
@@ -98,11 +98,11 @@ function watermarkOf(at: number, { picture, layout: { rows, row } }: PartProps) 
 
 function descriptionOf({ name, isr, highWatermark, controller, isLab }: PartitionPicture): string {
   // The Lab's rows have accessible names of their own.
-  if (isLab) return `${name}, high watermark ${highWatermark?.offset}`;
+  if (isLab) return `${name}, high watermark ${highWatermark.offset}`;
   return [
     `Partition ${name}`,
     [isr.members, ...isr.remark.texts.slice(0, 1)].join(", "),
-    ...(highWatermark === null ? [] : [`High watermark ${highWatermark.offset}`]),
+    `High watermark ${highWatermark.offset}`,
     ...(controller === null ? [] : [`Controller: ${controller.decision.texts[0]}`]),
   ].join(". ");
 }
@@ -179,7 +179,6 @@ function ToLeader({ picture, layout: { producer, rows, row, band } }: PartProps)
 
 function HighWatermark({ picture: { highWatermark }, layout }: PartProps): ReactNode {
   const { width } = useSceneBox();
-  if (highWatermark === null) return null;
   const { offset, was } = highWatermark;
   const { columns, row, rows, band } = layout;
   return (

@@ -23,7 +23,7 @@ export interface PartitionPicture {
   /** The partition leader comes first, then the rest of the ISR. */
   readonly replicas: readonly ReplicaPicture[];
   readonly isr: IsrPicture;
-  readonly highWatermark: Moved | null;
+  readonly highWatermark: Moved;
   readonly consumer: ConsumerPicture | null;
   readonly counterpart: CounterpartPicture | null;
   /** The offset after the last one that has something to draw. */
@@ -72,7 +72,7 @@ export function partitionPicture(
       const replica = replicaPicture(log, subject);
       return focus.isLab ? withLabDetails(replica, log, subject) : replica;
     });
-  const highWatermark = focus.hides("high-watermark") ? null : highWatermarkOf(subject);
+  const highWatermark = highWatermarkOf(subject);
   const consumer = consumerPicture(subject);
   const cells = [...replicas, ...(consumer === null ? [] : [consumer])].flatMap((row) => row.cells);
   const overwritten = replicas.flatMap((row) => row.overwritten);
@@ -88,7 +88,7 @@ export function partitionPicture(
     consumer,
     counterpart: counterpartPicture(world, focus),
     endOffset: Math.max(
-      highWatermark?.was ?? 0,
+      highWatermark.was ?? 0,
       ...replicas.map(({ endOffset }) => endOffset),
       ...[...cells, ...overwritten].map(({ offset }) => offset + 1),
     ),
@@ -166,7 +166,7 @@ function isrRemark(subject: Subject): Phrase {
   const before = setText(formerIsr(subject));
   const was = before === setText(isr) ? [] : [`was ${before}`];
   const end = replicaLogs.find(({ role }) => role === "leader")?.logEndOffset ?? 0;
-  const isHeld = end > highWatermark && !focus.hides("high-watermark");
+  const isHeld = end > highWatermark;
   if (belowMinIsr) {
     const tooFew = [`below min.insync.replicas=${minInsyncReplicas}`, "below the minimum"];
     const held = tooFew.map((text) => `${text}, so the high watermark waits`);
@@ -202,15 +202,11 @@ const moved = (offset: number, before: number | null | undefined): Moved => ({
 function consumerPicture(subject: Subject): ConsumerPicture | null {
   const { partition, detail, focus } = subject;
   const read = detail?.reads.find(({ from, isAssigned }) => from !== null || isAssigned);
-  if (read === undefined) {
-    if (!focus.shows("consumer")) return null;
-    const status = phrase("quiet", "has not read anything yet", "nothing read");
-    return { client: "c1", cells: [], position: null, source: phrase("quiet"), status };
-  }
+  if (read === undefined) return null;
   const leader = partition.replicaLogs.find(({ role }) => role === "leader");
   const latest = new Map(read.records.map((record) => [record.offset, record]));
   const cells = [...latest.values()].map((record): CellPicture => {
-    const isGone = leader !== undefined && lacks(leader, record) && !focus.hides("lost");
+    const isGone = leader !== undefined && lacks(leader, record);
     const { offset } = record;
     const picture = recordPicture(record, isGone ? "lost" : "pale", focus);
     return { ...picture, id: `${offset} ${record.value}`, offset, note: "" };
@@ -234,11 +230,11 @@ function sourceOf({ from }: ReadView, { detail }: Subject): Phrase {
 }
 
 /** Names the records that lie beyond a consumer that has reached the high watermark. */
-function heldBack({ position }: ReadView, { partition, focus }: Subject): Phrase | null {
+function heldBack({ position }: ReadView, { partition }: Subject): Phrase | null {
   const leader = partition.replicaLogs.find(({ role }) => role === "leader");
   const { highWatermark } = partition;
   const held = leader?.records.filter(({ offset }) => offset >= highWatermark) ?? [];
-  if (position !== highWatermark || held.length === 0 || focus.hides("high-watermark")) return null;
+  if (position !== highWatermark || held.length === 0) return null;
   const keys = held.map(({ key }) => key);
   const named = keys.includes("") ? [] : [`cannot read ${formatList(keys)} yet`];
   return phrase("warn", ...named, "cannot read further yet", "blocked");

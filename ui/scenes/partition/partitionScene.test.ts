@@ -5,7 +5,6 @@ import { partitionLayout } from "./partitionLayout.ts";
 import { partitionPicture } from "./partitionPicture.ts";
 import type { PartitionPicture } from "./partitionPicture.ts";
 import { focusOf } from "./picture.ts";
-import type { PartitionSpec } from "./spec.ts";
 import { topicLayout } from "./topicLayout.ts";
 import { topicPicture } from "./topicPicture.ts";
 import { trips } from "./trips.ts";
@@ -88,12 +87,8 @@ function worldOf(given: readonly Given[], changes: Changes = {}): WorldView {
   } as unknown as WorldView;
 }
 
-function pictureOf(
-  world: WorldView,
-  before: WorldView | null = null,
-  hide: PartitionSpec["hide"] = [],
-): PartitionPicture {
-  return partitionPicture(world, NAME, focusOf({ kind: "partition", hide }, true, before))!;
+function pictureOf(world: WorldView, before: WorldView | null = null): PartitionPicture {
+  return partitionPicture(world, NAME, focusOf({ kind: "partition" }, true, before))!;
 }
 
 const reading = (keys: string, position: number) => ({
@@ -167,11 +162,10 @@ describe("after an unclean election", () => {
     ]);
   });
 
-  test("the lost record is marked everywhere, unless that is the answer", () => {
+  test("the lost record is marked everywhere", () => {
     const picture = pictureOf(after, before);
     expect(picture.replicas[1]?.cells[1]).toMatchObject({ key: "b", look: "lost", note: "lost" });
     expect(looksOf(picture)).toEqual(["lost", "lost"]);
-    expect(looksOf(pictureOf(after, before, ["lost"]))).toEqual(["pale", "pale"]);
   });
 });
 

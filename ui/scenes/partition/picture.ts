@@ -2,14 +2,13 @@ import type { RecordView, ReplicaLogView, SentRecordView, WorldView } from "@chr
 import type { CellLook } from "../marks/Cell.tsx";
 import type { Tone } from "../marks/paint.ts";
 import { shortNames } from "../marks/shortNames.ts";
-import type { PartitionAnswer, PartitionPart, PartitionSpec } from "./spec.ts";
+import type { PartitionPart, PartitionSpec } from "./spec.ts";
 
 /** A picture holds everything that a figure draws, as words and looks without geometry. */
 
 /** The inputs of a picture, apart from the present view. */
 export interface Focus {
   readonly shows: (part: PartitionPart) => boolean;
-  readonly hides: (answer: PartitionAnswer) => boolean;
   readonly counterpart: string | null;
   readonly isQuestionOpen: boolean;
   readonly before: WorldView | null;
@@ -20,14 +19,13 @@ export interface Focus {
 const DEFAULT_PARTS: readonly PartitionPart[] = ["controller", "epochs", "min.insync.replicas"];
 
 export function focusOf(
-  { show = DEFAULT_PARTS, hide = [], counterpart }: PartitionSpec,
+  { show = DEFAULT_PARTS, counterpart }: PartitionSpec,
   isQuestionOpen: boolean,
   before: WorldView | null,
   isLab = false,
 ): Focus {
   return {
     shows: (part) => show.includes(part),
-    hides: (answer) => isQuestionOpen && hide.includes(answer),
     counterpart: counterpart ?? null,
     isQuestionOpen,
     before,

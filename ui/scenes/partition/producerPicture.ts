@@ -100,7 +100,7 @@ interface Context {
 }
 
 function sentPicture(record: SentRecordView, context: Context): SentPicture {
-  const isLost = record.isLost && !context.focus.hides("lost");
+  const { isLost } = record;
   const isDone = record.state === "acknowledged" || record.state === "sent";
   const look = isLost ? "lost" : isDone ? "pale" : "empty";
   const where = context.partitions.length > 1 ? record.partition : `offset ${record.offset}`;

@@ -248,10 +248,7 @@ function loggedCell(record: RecordView, log: ReplicaLogView, subject: Subject): 
   if (isRepeat || isOnlyHere) {
     return { ...recordCell(record, focus, isRepeat ? "duplicate" : "only here"), isSuspect: true };
   }
-  const isUncommitted =
-    partition.leader !== null &&
-    record.offset >= partition.highWatermark &&
-    !focus.hides("high-watermark");
+  const isUncommitted = partition.leader !== null && record.offset >= partition.highWatermark;
   const hasSequence = focus.shows("sequences") && record.sequence !== undefined;
   const plain = hasSequence ? `sequence ${record.sequence}` : "";
   return recordCell(
@@ -282,8 +279,7 @@ function removedRecords(log: ReplicaLogView, { partition, detail, focus }: Subje
 }
 
 function removedCell(record: RecordView, { world, focus }: Subject): CellPicture {
-  const isLost =
-    !focus.hides("lost") && world.sent.some((sent) => sent.isLost && isCopyOf(record, sent));
+  const isLost = world.sent.some((sent) => sent.isLost && isCopyOf(record, sent));
   const epoch = focus.shows("epochs") ? `epoch ${record.leaderEpoch}` : "";
   return { ...recordCell(record, focus, isLost ? "lost" : epoch), look: "lost", isLost };
 }

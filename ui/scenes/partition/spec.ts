@@ -9,8 +9,6 @@ export interface PartitionSpec {
   readonly counterpart?: string;
   /** The optional parts to draw. Default: "controller", "epochs" and "min.insync.replicas". */
   readonly show?: readonly PartitionPart[];
-  /** The facts to hide while a prediction is open. */
-  readonly hide?: readonly PartitionAnswer[];
 }
 
 export type PartitionPart =
@@ -20,8 +18,6 @@ export type PartitionPart =
   | "epochs"
   /** The fetch and the response that told a follower where to truncate. */
   | "epoch-exchange"
-  /** A consumer's row, even before anything has been read. */
-  | "consumer"
   /** In a topic's rows, the offset that a consumer group has committed. */
   | "committed-offset"
   /** Each record's value next to its key. */
@@ -40,5 +36,3 @@ export type PartitionPart =
   | "next-record"
   | "min.insync.replicas"
   | "unclean.leader.election.enable";
-
-export type PartitionAnswer = "high-watermark" | "lost";

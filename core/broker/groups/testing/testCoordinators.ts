@@ -240,7 +240,6 @@ export class TestCoordinators {
     const count = (): number | null => this.partitionCount;
     const topics = (): OffsetsTopic["topics"] => this.topics ?? new Map();
     return {
-      self: broker.id,
       get partitionCount() {
         return count();
       },
