@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import type { SentenceView, TimelineLineView, WaitView } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { advanced, atRest, interrupted, paced } from "./pacer.ts";

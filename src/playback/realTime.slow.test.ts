@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import type { ActionBody } from "@chronik/core/sim";
+import { plainText } from "@chronik/core/view/parts";
 import { expect, test } from "vitest";
 import { app, frame, frames, openTabForEachTest, start } from "../testing/runningApp.ts";
 

@@ -1,6 +1,6 @@
-import { plainText } from "@chronik/core/base/richText";
 import { flightLabel } from "@chronik/core/view";
 import type { FlightView } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import type { Recording } from "./recording.ts";
 
 /**

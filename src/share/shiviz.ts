@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import { flightLabel } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import { hasArrivedBy } from "./perfetto.ts";
 import type { Recording } from "./recording.ts";
 

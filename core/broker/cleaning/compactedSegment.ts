@@ -55,7 +55,7 @@ export class CompactedSegment {
     if (!decoded.ok) {
       this.hasUnreadable = true;
       this.#close();
-      this.#push(bytes);
+      this.#batches.push(bytes);
       return;
     }
     const { header, records } = decoded.batch;
@@ -98,15 +98,11 @@ export class CompactedSegment {
     return true;
   }
 
-  #push(bytes: Uint8Array): void {
-    this.#batches.push(bytes);
-  }
-
   #close(): void {
     if (this.#open === null) return;
     const { header, records, bytes } = this.#open;
     this.isChanged ||= bytes === null;
-    this.#push(bytes ?? encodeCompactedBatch(header, records));
+    this.#batches.push(bytes ?? encodeCompactedBatch(header, records));
     this.#open = null;
   }
 }

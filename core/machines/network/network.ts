@@ -372,7 +372,11 @@ export class Network {
   }
 
   link(from: Endpoint, to: Endpoint): Link {
-    const links = cached(this.#links, from, () => new Map());
+    let links = this.#links.get(from);
+    if (links === undefined) {
+      links = new Map();
+      this.#links.set(from, links);
+    }
     let link = links.get(to);
     if (link === undefined) {
       link = this.#createLink(from, to);

@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import type { EventView } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import { memo, useState } from "react";
 import type { KeyboardEvent, ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";

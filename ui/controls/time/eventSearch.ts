@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import type { EventView } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 
 /** The events that contain all of the words, ignoring case and order. */
 export function eventsWith(text: string, events: readonly EventView[]): readonly EventView[] {

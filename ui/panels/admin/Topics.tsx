@@ -1,5 +1,5 @@
-import { groupBy } from "@chronik/core/base/groupBy";
 import type { PartitionView } from "@chronik/core/view";
+import { groupBy } from "@chronik/core/view/parts";
 import { Task } from "../../controls/form/Task.tsx";
 import { Word } from "../../shared/glyph/Word.tsx";
 import { useAct, useView } from "../../pageContext.ts";

@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import type { EventView } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import type { ReactNode } from "react";
 import { isPlain } from "../../controls/command/groupScope.ts";
 import type { ComparedWorld, ComparisonState } from "../../page.ts";

@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import type { EventView, NodeView, PartitionView } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import { nodeSet } from "../../scenes/board/labels.ts";
 import type { ComparedWorld, ComparisonState } from "../../page.ts";
 

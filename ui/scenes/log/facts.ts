@@ -1,6 +1,6 @@
-import { groupBy } from "@chronik/core/base/groupBy";
 import type { LogCellView, LogRowView, NodeView, WorldView } from "@chronik/core/view";
 import { LANES_WINDOW_US } from "@chronik/core/view";
+import { groupBy } from "@chronik/core/view/parts";
 import { sum } from "d3-array";
 import type { SceneProps } from "../scene.ts";
 import type { LogSpec } from "./spec.ts";

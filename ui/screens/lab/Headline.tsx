@@ -1,4 +1,4 @@
-import { plainText } from "@chronik/core/base/richText";
+import { plainText } from "@chronik/core/view/parts";
 import type { ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useView } from "../../pageContext.ts";

@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import type { TimelineLineView, WaitView } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import { useRef, useState } from "react";
 import type { ReactNode } from "react";
 import type { PageState } from "../../page.ts";

@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import type { SentenceView } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import type { PageState } from "../../page.ts";
 import { uneventfulText } from "./uneventfulText.ts";
 

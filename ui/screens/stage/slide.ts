@@ -1,4 +1,4 @@
-import { plainText } from "@chronik/core/base/richText";
+import { plainText } from "@chronik/core/view/parts";
 import type { PageState } from "../../page.ts";
 import { hasTag } from "../../script.ts";
 import { openingText } from "../../shared/openingText.ts";

@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import type { MessageView, RuleId, RuleView } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import type { ReactNode } from "react";
 import { WhyButton } from "../../../controls/WhyButton.tsx";
 import type { Selection } from "../../../page.ts";

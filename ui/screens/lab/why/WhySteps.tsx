@@ -1,5 +1,5 @@
-import { plainText } from "@chronik/core/base/richText";
 import type { Explanation } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import { useMemo, useState } from "react";
 import type { MouseEvent, ReactNode } from "react";
 import { WhyButton } from "../../../controls/WhyButton.tsx";

@@ -1,6 +1,6 @@
-import { plainText } from "@chronik/core/base/richText";
 import { flightLabel } from "@chronik/core/view";
 import type { FlightView, WorldView } from "@chronik/core/view";
+import { plainText } from "@chronik/core/view/parts";
 import { median } from "d3-array";
 import type { LadderModel, LaneMessage, LaneSpan, Rule } from "../../../scenes/ladder/model.ts";
 

@@ -1,4 +1,4 @@
-import { plainText } from "@chronik/core/base/richText";
+import { plainText } from "@chronik/core/view/parts";
 import type { ReactNode } from "react";
 import { usePage, useView } from "../../../pageContext.ts";
 import { WhySteps } from "../../lab/why/WhySteps.tsx";
