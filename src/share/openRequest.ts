@@ -1,5 +1,5 @@
 import type { Run, RunOptions } from "@chronik/core/sim";
-import type { InitialTopic } from "../../ui/page.ts";
+import type { InitialTopic, Intent } from "../../ui/page.ts";
 import type { Note } from "../../ui/screens/notes/notes.ts";
 import type { ScriptedAction } from "./script.ts";
 import { SEED_MAX } from "./limits.ts";
@@ -16,14 +16,7 @@ export const SEED_DEFAULT = 1042;
 export type OpenRequest =
   | { readonly kind: "openAddress"; readonly search: string; readonly hash: string }
   | { readonly kind: "openScenario"; readonly name: string; readonly seed?: number }
-  | {
-      readonly kind: "openRun";
-      readonly seed: number;
-      readonly options: Partial<RunOptions>;
-      readonly topics?: readonly InitialTopic[] | undefined;
-      readonly isManual?: boolean;
-    }
-  | { readonly kind: "openFile"; readonly name: string; readonly bytes: Uint8Array };
+  | Extract<Intent, { readonly kind: "openRun" | "openFile" }>;
 
 export type FileRequest = Extract<OpenRequest, { readonly kind: "openFile" }>;
 

@@ -1,5 +1,6 @@
 import { formatSeconds } from "@chronik/core/base";
 import type { ShareKind } from "../../ui/page.ts";
+import { copied } from "../../ui/shared/clipboard.ts";
 import { withCaption } from "./caption.ts";
 import { download } from "../../ui/panels/share/download.ts";
 import { currentEntry, writeEntry } from "../navigation/history.ts";
@@ -109,16 +110,6 @@ export function save(name: string, text: string): Toast {
 export async function copyOrSave(text: string, what: string, fileName: string): Promise<Toast> {
   if (await copied(text)) return toast(`${what} copied.`);
   return toast(download(fileName, text), "The clipboard is unavailable.");
-}
-
-/** `navigator.clipboard` is undefined outside secure contexts. */
-async function copied(text: string): Promise<boolean> {
-  try {
-    await navigator.clipboard.writeText(text);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /** The HTML that embeds a run in another page. `query` is the result of `formatLink`. */

@@ -3,7 +3,7 @@ import type { Marker } from "../../wire/recordBatch.ts";
 
 /** A batch's producer fields and offsets. */
 export interface SequencedBatch {
-  /** -1 if the producer is not idempotent. */
+  /** -1 if the producer is not idempotent, as are `producerEpoch` and `baseSequence`. */
   readonly producerId: number;
   readonly producerEpoch: number;
   /** -1 in a marker, which only its producer's epoch orders. */

@@ -4,19 +4,11 @@ import type { LeaderEpoch, Offset } from "../../base/ids.ts";
 import { readBatchHeader } from "../../wire/index.ts";
 import type { BatchHeader } from "../../wire/index.ts";
 import { isControl, isTransactional, readMarker } from "../../wire/recordBatch.ts";
-import type { Marker } from "../../wire/recordBatch.ts";
 import type { SequencedBatch } from "./sequencedBatch.ts";
 
 /** A record batch as a replica stores it: the same bytes that clients and followers receive. */
-export interface StoredBatch {
-  readonly baseOffset: Offset;
-  readonly lastOffset: Offset;
+export interface StoredBatch extends SequencedBatch {
   readonly leaderEpoch: LeaderEpoch;
-  readonly recordCount: number;
-  /** -1 if the producer is not idempotent, as are `producerEpoch` and `baseSequence`. */
-  readonly producerId: number;
-  readonly producerEpoch: number;
-  readonly baseSequence: number;
   readonly maxTimestampMs: number;
   readonly sizeBytes: number;
   /** Null if the bytes are only in a segment file. */
@@ -27,8 +19,6 @@ export interface StoredBatch {
    * holds the batch.
    */
   readonly sequence: number;
-  /** Absent if the batch is not part of a transaction, or if compaction has emptied it. */
-  readonly transaction?: "data" | Marker;
   /**
    * For an entry that covers several flushed batches of one epoch: those that determine the producers' state.
    * Empty once the log's `producerCheckpoint` has passed the entry.

@@ -1,4 +1,5 @@
 import { useCallback, useEffect, useState } from "react";
+import { copied } from "../../shared/clipboard.ts";
 
 /** The result of a copy attempt. */
 export interface CopiedText {
@@ -21,7 +22,7 @@ const SHOWN_MS = 4_000;
 export function useCopy(): Copier {
   const [last, setLast] = useState<CopiedText | null>(null);
   const copy = useCallback((text: string, what: string): void => {
-    void isWritten(text).then((isCopied) => setLast({ text, what, isCopied }));
+    void copied(text).then((isCopied) => setLast({ text, what, isCopied }));
   }, []);
   const forget = useCallback((): void => setLast(null), []);
   useEffect(() => {
@@ -30,14 +31,4 @@ export function useCopy(): Copier {
     return () => clearTimeout(timer);
   }, [last, forget]);
   return { last, copy, forget };
-}
-
-/** `navigator.clipboard` is undefined outside a secure context. */
-async function isWritten(text: string): Promise<boolean> {
-  try {
-    await navigator.clipboard.writeText(text);
-    return true;
-  } catch {
-    return false;
-  }
 }
