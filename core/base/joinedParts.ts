@@ -1,5 +1,5 @@
 import { joinBytes } from "./bytes.ts";
-import { cached } from "./cached.ts";
+import { cached } from "./maps.ts";
 
 interface InParts {
   readonly parts: readonly Uint8Array[];

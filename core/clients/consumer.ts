@@ -1,6 +1,6 @@
-import { cached } from "../base/cached.ts";
 import { leaderEpoch, offset } from "../base/ids.ts";
 import type { LeaderEpoch, NodeId } from "../base/ids.ts";
+import { cached } from "../base/maps.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../wire/index.ts";
 import type { ClientRequest, ClientResponse, FetchPartitionResponse } from "../wire/index.ts";

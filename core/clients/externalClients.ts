@@ -1,6 +1,6 @@
 import { assert } from "../base/assert.ts";
 import { decodeBase64 } from "../base/base64.ts";
-import { cached } from "../base/cached.ts";
+import { cached } from "../base/maps.ts";
 import { decodeRequest } from "../wire/index.ts";
 import type { Guests, GuestsWorld, SocketAnswer } from "./clientSide.ts";
 import type { ClientPayload } from "../machines/network/network.ts";

@@ -1,6 +1,6 @@
 import { assert } from "../base/assert.ts";
-import { cached } from "../base/cached.ts";
 import type { NodeId } from "../base/ids.ts";
+import { cached } from "../base/maps.ts";
 import { utf8Encode } from "../base/utf8.ts";
 import { ErrorCode, isRetriable } from "../wire/index.ts";
 import type { ProducePartitionResponse } from "../wire/index.ts";

@@ -1,6 +1,6 @@
-import { cached } from "../base/cached.ts";
 import { nodeName } from "../base/format.ts";
 import type { NodeId } from "../base/ids.ts";
+import { cached } from "../base/maps.ts";
 import type { Breach } from "./checker.ts";
 import { HEALTHY_BROKER_RUNS } from "./rules.ts";
 

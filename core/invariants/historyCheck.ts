@@ -1,6 +1,6 @@
-import { cached } from "../base/cached.ts";
 import { NO_NODE } from "../base/ids.ts";
 import type { NodeId } from "../base/ids.ts";
+import { cached } from "../base/maps.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../metadata/clusterMetadata.ts";
 import { decodeCompressedBatch } from "../wire/codecs.ts";

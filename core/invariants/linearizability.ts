@@ -1,5 +1,5 @@
 // Checks the clients' history of a key-value store for linearizability: per key, at every response.
-import { cached } from "../base/cached.ts";
+import { cached } from "../base/maps.ts";
 import type { Rule } from "./checker.ts";
 import { type Access, findLegalOrder, fits, type KeyValue } from "./legalOrder.ts";
 

@@ -1,6 +1,6 @@
 /** Explains a missed deadline by the node that is stuck, and by the exchange that it repeats. */
-import { cached } from "../base/cached.ts";
 import { formatSeconds } from "../base/format.ts";
+import { cached } from "../base/maps.ts";
 import { ENTRIES_APPLIED, LEADER_ELECTED, LOGS_BOUNDED } from "../invariants/rules.ts";
 import type { Verdict } from "../explore/verdict.ts";
 import type { MessageBody } from "../machines/network/network.ts";

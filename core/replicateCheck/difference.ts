@@ -1,5 +1,5 @@
 import { equalBytes } from "../base/bytes.ts";
-import { groupBy } from "../base/groupBy.ts";
+import { groupBy } from "../base/maps.ts";
 import { Fingerprints } from "./fingerprints.ts";
 import { bytesOf, contentOf, isObject, kindOf, namedPartsOf, unnamedPartsOf } from "./parts.ts";
 

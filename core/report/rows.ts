@@ -1,5 +1,5 @@
-import { groupBy } from "../base/groupBy.ts";
 import { formatCount, formatList, formatOffsets, formatSeconds } from "../base/format.ts";
+import { groupBy } from "../base/maps.ts";
 import { DEPARTURES } from "./facts/members.ts";
 import type { Member } from "./facts/members.ts";
 import { logEndOffset, hiddenOffsets, offsetAt } from "./facts/partitionLogs.ts";

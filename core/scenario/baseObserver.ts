@@ -1,4 +1,4 @@
-import { cached } from "../base/cached.ts";
+import { cached } from "../base/maps.ts";
 import { DirectiveError } from "./datadriven/arguments.ts";
 import { parseCommandLine } from "./datadriven/dataFile.ts";
 import type { Directive } from "./datadriven/dataFile.ts";

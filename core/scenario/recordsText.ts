@@ -1,5 +1,5 @@
-import { groupBy } from "../base/groupBy.ts";
 import { nodeName } from "../base/format.ts";
+import { groupBy } from "../base/maps.ts";
 import type { ReplicaLog } from "../broker/index.ts";
 import type { PartitionKey } from "../metadata/clusterMetadata.ts";
 import { decodeCompressedBatch } from "../wire/codecs.ts";

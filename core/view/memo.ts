@@ -1,4 +1,4 @@
-import { cached } from "../base/cached.ts";
+import { cached } from "../base/maps.ts";
 import { isSameList, reuse } from "./reuse.ts";
 
 /**

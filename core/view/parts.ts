@@ -1,5 +1,6 @@
 /** The parts of this layer that only the page uses. This entry point is not published. */
-export { groupBy } from "../base/groupBy.ts";
+export { isRecord } from "../base/field.ts";
+export { groupBy } from "../base/maps.ts";
 export { plainText } from "../base/richText.ts";
 export { majorityOf } from "../metadata/majority.ts";
 export { partitionOfKey } from "../wire/partitioner.ts";

@@ -1,6 +1,6 @@
-import { cached } from "../base/cached.ts";
 import { hexWord } from "../base/hex.ts";
 import type { NodeId } from "../base/ids.ts";
+import { cached } from "../base/maps.ts";
 import { metadataHash, originOf } from "../metadata/index.ts";
 import type { ClusterMetadata } from "../metadata/index.ts";
 import type { RaftStatus } from "../raft/index.ts";

@@ -1,5 +1,5 @@
 import { assert, required } from "../base/assert.ts";
-import { cached } from "../base/cached.ts";
+import { cached } from "../base/maps.ts";
 import type { DiskCompletion, DiskOperation } from "./disk.ts";
 import {
   encodeSnapshot,

@@ -1,4 +1,4 @@
-import { groupBy } from "../base/groupBy.ts";
+import { groupBy } from "../base/maps.ts";
 
 /**
  * Moves the items of each topic together, so that a response lists the topic once: clients keep only one

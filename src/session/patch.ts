@@ -1,6 +1,6 @@
-import { isRecord } from "@chronik/core/base/field";
 import { isSameList } from "@chronik/core/view";
 import type { WorldView } from "@chronik/core/view";
+import { isRecord } from "@chronik/core/view/parts";
 
 /**
  * The difference between two views. The projector reuses unchanged objects, so comparison is by identity at

@@ -1,4 +1,4 @@
-import { isRecord } from "@chronik/core/base/field";
+import { isRecord } from "@chronik/core/view/parts";
 import type { Edit } from "@chronik/core/workshop";
 import { regionName, editedRegions } from "../../ui/screens/workshop/workshop.ts";
 

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter } from "../../base/bytes.ts";
-import { cached } from "../../base/cached.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { leaderEpoch, offset } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import { utf8Decode, utf8Encode } from "../../base/utf8.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import type { BrokerConfig } from "../config.ts";

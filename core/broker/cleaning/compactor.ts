@@ -1,6 +1,6 @@
-import { cached } from "../../base/cached.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import { decodeRecordBatch } from "../../wire/index.ts";
 import { wallClockMs } from "../clock.ts";
 import type { PartitionFile } from "../replicas/flushedPart.ts";

@@ -1,6 +1,6 @@
 import { assert } from "../../base/assert.ts";
-import { cached } from "../../base/cached.ts";
 import { crc32c } from "../../base/crc32c.ts";
+import { cached } from "../../base/maps.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import { EMPTY_METADATA, partitionKeysOf } from "../../metadata/clusterMetadata.ts";
 import type {

@@ -1,7 +1,7 @@
 import { NO_BYTES } from "../../base/bytes.ts";
-import { cached } from "../../base/cached.ts";
 import { offset } from "../../base/ids.ts";
 import type { NodeId, Offset, Term } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import { lacksSpace } from "../../metadata/diskShortage.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import type { Message } from "../../raft/index.ts";

@@ -1,6 +1,6 @@
-import { cached } from "../../base/cached.ts";
 import { NO_INDEX, NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
 import { majorityOf } from "../../metadata/majority.ts";
 import { message } from "../../raft/index.ts";

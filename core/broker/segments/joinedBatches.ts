@@ -1,7 +1,7 @@
-import { groupBy } from "../../base/groupBy.ts";
 import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
+import { groupBy } from "../../base/maps.ts";
 import { sum } from "../../base/numbers.ts";
 import { BATCHES_KEPT, isMarker, sequencedPart } from "../replicas/producerStates.ts";
 import type { SequencedBatch } from "../replicas/sequencedBatch.ts";

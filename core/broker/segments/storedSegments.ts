@@ -1,7 +1,7 @@
-import { groupBy } from "../../base/groupBy.ts";
 import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
+import { groupBy } from "../../base/maps.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { DiskImage } from "../../wal/disk.ts";
 import type { PartitionFile } from "../replicas/flushedPart.ts";

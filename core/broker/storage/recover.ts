@@ -1,7 +1,7 @@
 import { required, unreachable } from "../../base/assert.ts";
-import { cached } from "../../base/cached.ts";
 import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { isObserver } from "../../metadata/majority.ts";

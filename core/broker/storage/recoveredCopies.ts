@@ -1,6 +1,6 @@
-import { groupBy } from "../../base/groupBy.ts";
 import { NO_INDEX, offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
+import { groupBy } from "../../base/maps.ts";
 import type { Steps } from "../../base/steps.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";

@@ -1,7 +1,7 @@
 import { assert } from "../../base/assert.ts";
-import { cached } from "../../base/cached.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import type { Steps } from "../../base/steps.ts";
 import { NO_TOPIC_ID, partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";

@@ -1,7 +1,7 @@
 import { assert } from "../../base/assert.ts";
-import { cached } from "../../base/cached.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../../wire/index.ts";

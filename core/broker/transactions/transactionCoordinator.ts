@@ -1,5 +1,5 @@
 import { required } from "../../base/assert.ts";
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AddedPartitions } from "../../wire/index.ts";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../base/groupBy.ts";
+import { groupBy } from "../../base/maps.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import { wallClockMs } from "../../broker/clock.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";

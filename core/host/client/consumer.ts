@@ -1,4 +1,4 @@
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import type { IsolationLevel } from "../../clients/isolation.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { FetchPartitionResponse } from "../../wire/index.ts";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../base/groupBy.ts";
+import { groupBy } from "../../base/maps.ts";
 import { varintSize } from "../../base/varint.ts";
 import { INIT_PRODUCER_ID } from "../../clients/networkClient.ts";
 import { partitionOfKey } from "../../wire/partitioner.ts";

@@ -1,5 +1,5 @@
-import { cached } from "../../base/cached.ts";
 import { nodeName } from "../../base/format.ts";
+import { cached } from "../../base/maps.ts";
 import type { ReplicaProbe, SequenceProbe } from "../brokerProbe.ts";
 import type { Evidence, Invariant, ReplicaChecker } from "../checker.ts";
 import { isSequenced, spanOf } from "./committedBatches.ts";

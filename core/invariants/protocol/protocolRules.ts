@@ -1,5 +1,5 @@
-import { cached } from "../../base/cached.ts";
 import type { NodeId } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import type { Broker, BrokerInput, BrokerOutput } from "../../broker/index.ts";
 import { EMPTY_METADATA } from "../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";

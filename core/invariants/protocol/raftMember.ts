@@ -1,7 +1,7 @@
-import { cached } from "../../base/cached.ts";
 import { nodeName, nodeNames } from "../../base/format.ts";
 import { index, NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import { asV2, decodeConfChange, describeConfState } from "../../raft/index.ts";
 import type { ConfState, Entry, Message, RawNode } from "../../raft/index.ts";

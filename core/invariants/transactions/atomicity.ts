@@ -1,4 +1,4 @@
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import type { Evidence } from "../checker.ts";
 import type { TransactionRecord } from "../../clients/history.ts";
 import type { LoggedTransaction } from "../partition/committedBatches.ts";

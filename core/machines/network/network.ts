@@ -1,6 +1,6 @@
 import { assert } from "../../base/assert.ts";
-import { cached } from "../../base/cached.ts";
 import type { NodeId } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import type { PeerMessage } from "../../broker/io.ts";
 import type { Ready } from "../../raft/ready.ts";
 import type { AdminRequest, AdminResponse, ClientApi, ClientRequest } from "../../wire/index.ts";

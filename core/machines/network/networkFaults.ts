@@ -1,7 +1,7 @@
 import { assert } from "../../base/assert.ts";
-import { cached } from "../../base/cached.ts";
 import { splitChance } from "../../base/chance.ts";
 import type { Chance } from "../../base/chance.ts";
+import { cached } from "../../base/maps.ts";
 import { LinkFaults } from "./linkFaults.ts";
 import type { Cut, LinkChange, LinkFault, NetworkSettings } from "./linkFaults.ts";
 import { coveredFraction } from "./network.ts";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../base/groupBy.ts";
+import { groupBy } from "../../base/maps.ts";
 import { utf8Decode } from "../../base/utf8.ts";
 import type { BatchRecord } from "../../wire/index.ts";
 import { includes, intersection, offsetsBetween, countOffsets } from "../offsetRanges.ts";

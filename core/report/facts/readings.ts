@@ -1,4 +1,4 @@
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import { ErrorCode, readBatchHeader, splitBatches } from "../../wire/index.ts";
 import { OWN_CLIENT_ID } from "../../clients/requests/exchange.ts";
 import { isRequest } from "./clientRequests.ts";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../base/groupBy.ts";
+import { groupBy } from "../../base/maps.ts";
 import type { BatchRecord } from "../../wire/index.ts";
 import { dropOf } from "../../world/appendedBatch.ts";
 import { isAcknowledged } from "./writes.ts";

@@ -1,6 +1,6 @@
-import { groupBy } from "../../base/groupBy.ts";
 import { formatOffsets, formatSeconds, nodeName } from "../../base/format.ts";
 import { NO_NODE } from "../../base/ids.ts";
+import { groupBy } from "../../base/maps.ts";
 import type { Input } from "../facts/outputs.ts";
 import { readerName } from "../facts/progress.ts";
 import type { Progress } from "../facts/progress.ts";

@@ -1,5 +1,5 @@
-import { groupBy } from "../../base/groupBy.ts";
 import { nodeName } from "../../base/format.ts";
+import { groupBy } from "../../base/maps.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
 import type { SentRecord } from "../facts/sentRecords.ts";
 import type { Write } from "../facts/writes.ts";

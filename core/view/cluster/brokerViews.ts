@@ -1,4 +1,4 @@
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import type { RequestRecord, WorldEvent } from "../../sim/index.ts";
 import type { AppliedMetadata } from "./appliedMetadata.ts";
 import { brokerEventView } from "../narration/events/brokerEventView.ts";

@@ -1,4 +1,4 @@
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import type { WorldEvent } from "../../sim/index.ts";
 import type { CatchUpView } from "../model/log.ts";
 import { nodeName } from "../narration/richText.ts";

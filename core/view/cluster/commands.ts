@@ -1,4 +1,4 @@
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import type { BrokerEvent } from "../../broker/event.ts";
 import { decodeEntryData } from "../../metadata/codec.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";

@@ -1,4 +1,4 @@
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import { range } from "../../base/numbers.ts";
 import type { Index } from "../../base/ids.ts";
 import type { Entry } from "../../raft/message.ts";

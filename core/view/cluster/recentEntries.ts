@@ -1,6 +1,6 @@
-import { cached } from "../../base/cached.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
 import { originOf } from "../../metadata/index.ts";
 import type { PartitionChange, PartitionMetadata } from "../../metadata/index.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";

@@ -1,4 +1,4 @@
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import type { Transaction } from "../../broker/transactions/transaction.ts";
 import { decodeTransaction } from "../../broker/transactions/transactionRecord.ts";
 import type { ProducerProbe } from "../../clients/clientProbe.ts";

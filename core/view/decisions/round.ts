@@ -1,4 +1,4 @@
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { RaftDecision } from "../../raft/trace.ts";
 import type { Flight } from "../../machines/network/network.ts";

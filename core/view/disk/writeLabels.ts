@@ -1,4 +1,4 @@
-import { cached } from "../../base/cached.ts";
+import { cached } from "../../base/maps.ts";
 import { segmentOfFileName } from "../../wal/index.ts";
 import type { BrokerEvent } from "../../broker/event.ts";
 import type { DiskWrite, WorldEvent } from "../../sim/index.ts";

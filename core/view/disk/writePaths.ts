@@ -1,5 +1,5 @@
-import { cached } from "../../base/cached.ts";
 import { hexWord } from "../../base/hex.ts";
+import { cached } from "../../base/maps.ts";
 import type { DiskCrash, DiskFile, DiskProbe } from "../../machines/disk/diskFaults.ts";
 import type { WorldEvent } from "../../sim/index.ts";
 import {

@@ -1,5 +1,5 @@
-import { cached } from "../../base/cached.ts";
 import { hexOf } from "../../base/hex.ts";
+import { cached } from "../../base/maps.ts";
 import type { Flight, RequestRecord } from "../../sim/index.ts";
 import { describeHit } from "../../clients/requests/faultText.ts";
 import { decodeCompressedBatch } from "../../wire/codecs.ts";

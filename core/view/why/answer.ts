@@ -1,5 +1,5 @@
-import { groupBy } from "../../base/groupBy.ts";
 import { actionDescription } from "../../actions/actions.ts";
+import { groupBy } from "../../base/maps.ts";
 import type { CausedEvent } from "../../sim/index.ts";
 import { flightView } from "../cluster/flightView.ts";
 import type { ExplainedFact } from "../model/why.ts";

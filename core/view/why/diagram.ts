@@ -1,4 +1,4 @@
-import { groupBy } from "../../base/groupBy.ts";
+import { groupBy } from "../../base/maps.ts";
 import type { CausedEvent, Delivery, Turn } from "../../sim/index.ts";
 import { flightView, messageNoun } from "../cluster/flightView.ts";
 import type { FlightView } from "../model/network.ts";

@@ -1,5 +1,5 @@
+import { groupBy } from "../../base/maps.ts";
 import { obstacleTo } from "../cluster/obstacle.ts";
-import { groupBy } from "../../base/groupBy.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Message } from "../../raft/message.ts";

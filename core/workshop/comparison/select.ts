@@ -1,4 +1,4 @@
-import { groupBy } from "../../base/groupBy.ts";
+import { groupBy } from "../../base/maps.ts";
 import { factsOf } from "./facts.ts";
 import { focusedChange } from "./focus.ts";
 import type { Focus } from "./focus.ts";

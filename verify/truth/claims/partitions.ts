@@ -1,6 +1,6 @@
 /** Partitions, their leaders and ISRs, moves, topics, and the clients' requests. */
-import { groupBy } from "../../../core/base/groupBy.ts";
 import type { Index } from "../../../core/base/ids.ts";
+import { groupBy } from "../../../core/base/maps.ts";
 import { decodeCommand } from "../../../core/metadata/index.ts";
 import { electableOf } from "../../../core/metadata/eligible.ts";
 import type { MetadataCommand, PartitionMetadata } from "../../../core/metadata/index.ts";

@@ -1,7 +1,7 @@
 /** Claims about lost and duplicated records, blocked consumers, and replicas that may not lead or rejoin. */
+import { groupBy } from "../../../core/base/maps.ts";
 import { valueName } from "../../../core/clients/records.ts";
 import { decodeRecordBatch } from "../../../core/wire/index.ts";
-import { groupBy } from "../../../core/base/groupBy.ts";
 import { electableOf } from "../../../core/metadata/eligible.ts";
 import { ANY_NODE, areSame, has, nameOf } from "../ground.ts";
 import type { Ground } from "../ground.ts";

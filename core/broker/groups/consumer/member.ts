@@ -1,4 +1,4 @@
-import { groupBy } from "../../../base/groupBy.ts";
+import { groupBy } from "../../../base/maps.ts";
 import type { JoinGroupRequest, TopicPartitions } from "../../../wire/index.ts";
 
 /** A topic id followed by a partition number, so that a recreated topic has different partitions. */

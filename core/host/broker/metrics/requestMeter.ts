@@ -1,5 +1,5 @@
 import { int32At } from "../../../base/bytes.ts";
-import { cached } from "../../../base/cached.ts";
+import { cached } from "../../../base/maps.ts";
 import type { BrokerInput, BrokerOutput } from "../../../broker/index.ts";
 import { apiOfKey } from "../../../wire/index.ts";
 import { nowUs } from "../clock.ts";

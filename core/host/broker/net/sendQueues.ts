@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { SocketAddress } from "node:net";
 import type { Socket } from "node:net";
-import { groupBy } from "../../../base/groupBy.ts";
+import { groupBy } from "../../../base/maps.ts";
 
 /** Node.js has no API for a socket's send queue, but Linux lists it in a file. */
 export const HAS_SEND_QUEUES: boolean = process.platform === "linux";

@@ -1,6 +1,6 @@
 /** Decides which values a copy preserves. The rules are the same on every version of Node.js. */
 import { inspect, isDeepStrictEqual, types } from "node:util";
-import { groupBy } from "../../../base/groupBy.ts";
+import { groupBy } from "../../../base/maps.ts";
 import { DICTIONARY_CLUSTER_VERSION } from "../../../replicate/cluster.ts";
 import { stepOf, VersionTooLow } from "../../../replicate/codec.ts";
 import type { Role } from "../../../replicate/codec.ts";

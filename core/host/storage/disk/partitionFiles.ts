@@ -1,4 +1,4 @@
-import { groupBy } from "../../../base/groupBy.ts";
+import { groupBy } from "../../../base/maps.ts";
 import { NO_TOPIC_ID } from "../../../metadata/clusterMetadata.ts";
 import {
   HEADER_BYTES_MAX,

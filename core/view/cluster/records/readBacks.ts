@@ -1,4 +1,4 @@
-import { cached } from "../../../base/cached.ts";
+import { cached } from "../../../base/maps.ts";
 import type { History, OperationRecord } from "../../../clients/history.ts";
 import type { ReadBackView } from "../../model/partitionDetail.ts";
 import { nodeName } from "../../narration/richText.ts";

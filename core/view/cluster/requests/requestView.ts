@@ -1,4 +1,4 @@
-import { cached } from "../../../base/cached.ts";
+import { cached } from "../../../base/maps.ts";
 import { errorName } from "../../../wire/index.ts";
 import type { RequestOutcome, RequestRecord, WorldEvent } from "../../../sim/index.ts";
 import { errorReason } from "../../narration/errorReason.ts";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../../base/groupBy.ts";
+import { groupBy } from "../../../base/maps.ts";
 import type { WorldEvent } from "../../../world/worldEvent.ts";
 import type { EventView } from "../../model/event.ts";
 import { say } from "../richText.ts";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../../base/groupBy.ts";
+import { groupBy } from "../../../base/maps.ts";
 import { nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import type { Message } from "../../../raft/message.ts";
 import type { RaftDecision } from "../../../raft/trace.ts";
