@@ -182,6 +182,7 @@ describe("the view of a run", () => {
       state: "error",
       errorName: "NOT_LEADER_OR_FOLLOWER",
       errorCode: 6,
+      leaderHint: partition!.leader,
       text: `${partition!.leader} is the partition leader`,
     });
   });

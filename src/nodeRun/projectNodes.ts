@@ -58,6 +58,7 @@ export function projectNodes(nodeRun: NodeRun, nowUs: number): WorldView {
     raft: {
       preVote: false,
       checkQuorum: false,
+      heartbeatUs: options.heartbeatTicks * options.tickUs,
       timeoutMinUs: timeoutUs,
       timeoutMaxUs: 2 * timeoutUs,
       heldLearners: [],

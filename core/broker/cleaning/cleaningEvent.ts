@@ -37,4 +37,6 @@ export type CleaningEvent =
       readonly toOffset: Offset;
       readonly recordsBefore: number;
       readonly recordsAfter: number;
+      readonly bytesBefore: number;
+      readonly bytesAfter: number;
     };

@@ -40,6 +40,8 @@ export class CompactedSegment {
   #open: Open | null = null;
   recordsBefore = 0;
   recordsAfter = 0;
+  bytesBefore = 0;
+  bytesAfter = 0;
   /** True if a batch could not be decoded, in which case all of its records were kept. */
   hasUnreadable = false;
   /** True if at least one batch was rewritten. */
@@ -51,11 +53,12 @@ export class CompactedSegment {
 
   /** Adds the log's next batch. */
   add(bytes: Uint8Array): void {
+    this.bytesBefore += bytes.length;
     const decoded = this.#rules.decode(bytes);
     if (!decoded.ok) {
       this.hasUnreadable = true;
       this.#close();
-      this.#batches.push(bytes);
+      this.#push(bytes);
       return;
     }
     const { header, records } = decoded.batch;
@@ -98,11 +101,16 @@ export class CompactedSegment {
     return true;
   }
 
+  #push(bytes: Uint8Array): void {
+    this.bytesAfter += bytes.length;
+    this.#batches.push(bytes);
+  }
+
   #close(): void {
     if (this.#open === null) return;
     const { header, records, bytes } = this.#open;
     this.isChanged ||= bytes === null;
-    this.#batches.push(bytes ?? encodeCompactedBatch(header, records));
+    this.#push(bytes ?? encodeCompactedBatch(header, records));
     this.#open = null;
   }
 }

@@ -144,9 +144,10 @@ export class Compactor {
         // Without a snapshot, a restart would replay the group's entries and undo the compaction.
         raftPartitions.groups.get(log.key)?.snapshots.take();
         if (!out.wantsEvents) return;
-        const { recordsBefore, recordsAfter } = segment;
+        const { recordsBefore, recordsAfter, bytesBefore, bytesAfter } = segment;
+        const counts = { recordsBefore, recordsAfter, bytesBefore, bytesAfter };
         const place = { topic, partition, fromOffset, toOffset };
-        out.event({ kind: "segmentsCompacted", ...place, recordsBefore, recordsAfter });
+        out.event({ kind: "segmentsCompacted", ...place, ...counts });
       },
     });
   }

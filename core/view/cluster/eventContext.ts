@@ -10,6 +10,7 @@ import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { LeaderProposed } from "../decisions/leaderReason.ts";
 import { obstacleTo } from "./obstacle.ts";
 import type { LogHistoryView } from "../model/log.ts";
+import type { PartitionView } from "../model/partition.ts";
 import type { DiskChange } from "../model/node.ts";
 import { isMajority } from "../narration/majority.ts";
 import type { Camp, Configuration } from "../narration/majority.ts";
@@ -55,6 +56,7 @@ export interface PartitionContext {
   readonly leaderProposals: Map<number, LeaderProposed>;
   /** The highest value that any leader has reported so far; a new leader may not know it yet. */
   highWatermark: number;
+  lastChange?: NonNullable<PartitionView["lastChange"]>;
 }
 
 /** A broker's lookup of a partition leader while handling a request. */
@@ -158,7 +160,7 @@ export class EventContext {
     } else if (what.kind === "produceDecided" || what.kind === "fetchRefused") {
       const lookup = { id: event.id, atUs: event.atUs, node: event.node, event: what };
       this.lookups = [...this.lookups, lookup].slice(-LOOKUPS_MAX);
-    } else this.#observeBroker(event.node, what as BrokerEvent);
+    } else this.#observeBroker(event.node, what as BrokerEvent, event.atUs);
   }
 
   actorOf(action: Action): string {
@@ -390,7 +392,7 @@ export class EventContext {
     node.role = "follower";
   }
 
-  #observeBroker(id: NodeId, event: BrokerEvent): void {
+  #observeBroker(id: NodeId, event: BrokerEvent, atUs: number): void {
     const node = this.node(id);
     switch (event.kind) {
       case "recovered":
@@ -480,7 +482,7 @@ export class EventContext {
         this.partitionOf(event)?.leaderProposals.set(event.leader, event);
         break;
       case "commandApplied":
-        if (event.index > this.appliedIndex) this.#apply(event);
+        if (event.index > this.appliedIndex) this.#apply(event, atUs);
         break;
       default:
         break;
@@ -502,21 +504,21 @@ export class EventContext {
     this.leaders.set(event.term, id);
   }
 
-  #apply(event: Extract<BrokerEvent, { kind: "commandApplied" }>): void {
+  #apply(event: Extract<BrokerEvent, { kind: "commandApplied" }>, atUs: number): void {
     const { index, command, noOpReason, changes } = event;
     this.appliedIndex = index;
     if (noOpReason !== null) return;
     if (command.kind === "fenceBroker" || command.kind === "unfenceBroker") {
       this.node(command.node).isFenced = command.kind === "fenceBroker";
     }
-    for (const change of changes) this.#changePartition(change);
+    for (const change of changes) this.#changePartition(change, atUs);
     const partition = "partition" in command ? this.partitionOf(command) : undefined;
     if (command.kind === "updateIsr") partition?.isrReasons.clear();
     if (command.kind === "setPartitionLeader" && command.unclean && partition !== undefined)
       partition.highWatermark = 0;
   }
 
-  #changePartition({ before, after }: PartitionChange): void {
+  #changePartition({ before, after }: PartitionChange, atUs: number): void {
     if (after === null) {
       this.partitions.delete(partitionName(before.topic, before.partition));
       return;
@@ -532,6 +534,10 @@ export class EventContext {
       return;
     }
     partition.metadata = after;
+    const moved = (node: NodeId): boolean => before.isr.includes(node) !== after.isr.includes(node);
+    const isElected = after.leader !== before.leader && after.leader !== 0;
+    const node = isElected ? after.leader : [...before.isr, ...after.isr].find(moved);
+    if (node !== undefined) partition.lastChange = { node: nodeName(node), atUs };
   }
 }
 
@@ -545,9 +551,11 @@ function logHistoryChange({ event, atUs }: WorldEvent): LogHistoryView | null {
     case "snapshotInstalled":
       return { install: { atUs, from: nodeName(event.from), index: event.index } };
     case "voteGranted":
-      return { vote: { refusal: null } };
-    case "voteRefused":
-      return { vote: { refusal: event.reason } };
+    case "voteRefused": {
+      const refusal = event.kind === "voteRefused" ? event.reason : null;
+      const { term, preVote: isPreVote } = event;
+      return { vote: { atUs, candidate: nodeName(event.candidate), term, isPreVote, refusal } };
+    }
     default:
       return null;
   }

@@ -149,6 +149,7 @@ export function logRowView(
 ): LogRowView {
   const { hasDiskLied } = context.node(log.process.node);
   const lastTerm = log.broker?.raft?.termAt(log.lastIndex as Index);
+  const topics = log.process.state === "running" ? log.broker?.metadata.topics : undefined;
   const isRunning = log.process.state === "running";
   const stranded = isRunning ? strandedIndexes(log, leader) : NO_INDEXES;
   const tornIndex = isRunning ? null : firstLost(log, tornEntries);
@@ -174,9 +175,12 @@ export function logRowView(
     lastTerm: typeof lastTerm === "number" ? lastTerm : 0,
     earlyTerms: log.earlyTerms,
     ...(log.earlyTerms.length === 0 && { termStarts: termStarts(log) }),
+    topics: topics === undefined ? [] : cached(TOPIC_NAMES, topics, () => [...topics.keys()]),
     history: context.logHistories.get(log.process.node) ?? {},
   };
 }
+
+const TOPIC_NAMES = new WeakMap<ReadonlyMap<string, unknown>, readonly string[]>();
 
 function cellState({ index }: Entry, { persistedIndex, commit }: NodeLog): LogCellView["state"] {
   if (index > persistedIndex) return "memory";

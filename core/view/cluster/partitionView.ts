@@ -88,7 +88,7 @@ export class PartitionViews {
       const proposedIsr = proposedIsrOf(key, leader);
       const proposedInEntry = proposedIsr === null ? null : isrEntries.indexOf(key, proposedIsr);
       const lossCount = uncleanLossCount(partition, losses);
-      const readableTo = context.partitions.get(key)?.highWatermark ?? 0;
+      const { highWatermark: readableTo = 0, lastChange } = context.partitions.get(key) ?? {};
       const replicaLogs: ReplicaLogView[] = [];
       for (const { node, log } of place.logs) {
         const process = byNode.get(node);
@@ -98,11 +98,19 @@ export class PartitionViews {
       const move = moveView(metadata, partition, processes);
       const from = this.#from;
       from.length = 0;
-      from.push(proposedIsr, proposedInEntry, lossCount, readableTo, move && JSON.stringify(move));
+      from.push(
+        proposedIsr,
+        proposedInEntry,
+        lossCount,
+        readableTo,
+        lastChange,
+        move && JSON.stringify(move),
+      );
       for (const log of replicaLogs) from.push(log);
       const state = { proposedIsr, proposedInEntry, lossCount, readableTo, replicaLogs };
       const make = (): PartitionView => ({
         ...partitionView(key, partition, place.topic, state),
+        ...(lastChange && { lastChange }),
         ...(move && { move }),
       });
       return place.view.of(from, make, shown[key]);

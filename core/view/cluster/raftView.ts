@@ -109,10 +109,11 @@ export class RaftFold {
 
   view({ options }: WorldSource, leader: RaftStatus | null, committedIndex: number): RaftView {
     const { index = 0, term } = this.#withheld ?? {};
-    const { tickUs, electionTicks, preVote = true, checkQuorum = true } = options;
+    const { tickUs, electionTicks, heartbeatTicks, preVote = true, checkQuorum = true } = options;
     return {
       preVote: this.#preVote ?? preVote,
       checkQuorum: this.#checkQuorum ?? checkQuorum,
+      heartbeatUs: heartbeatTicks * tickUs,
       timeoutMinUs: electionTicks * tickUs,
       timeoutMaxUs: longestTicks({ options }) * tickUs,
       heldLearners: this.#heldLearners,

@@ -49,6 +49,7 @@ export function readyView(
     node: nodeName(process.node),
     number,
     open: open !== null,
+    takenAtUs: shown === null ? 0 : process.clock.worldUs(shown.takenAtUs),
     mustSync: shown?.ready.mustSync ?? false,
     laterCount: open === null && last !== null ? last.ready.number - number : 0,
     stages:
@@ -231,18 +232,19 @@ function gateView(
   if (!ready.mustSync) return null;
   if (write === null) {
     const takenAtUs = clock.worldUs(shown.takenAtUs);
-    return { state: "none", startedAtUs: takenAtUs, endsAtUs: takenAtUs };
+    return { state: "none", startedAtUs: takenAtUs, endsAtUs: takenAtUs, bytes: 0 };
   }
+  const { sizeBytes } = write;
   const startedAtUs = clock.worldUs(write.startedAtUs);
   if ("advancedAtUs" in shown) {
     const endsAtUs = clock.worldUs(shown.advancedAtUs);
-    return { state: "durable", startedAtUs, endsAtUs };
+    return { state: "durable", startedAtUs, endsAtUs, bytes: sizeBytes };
   }
   // The broker does not know when the write will finish.
   const inFlight = writes.findLast(({ operation }) => operation.id === write.operation);
   const endsAtUs = inFlight?.endsAtUs ?? startedAtUs;
   const state = shown.isDurable ? "durable" : "writing";
-  return { state, startedAtUs, endsAtUs };
+  return { state, startedAtUs, endsAtUs, bytes: sizeBytes };
 }
 
 /** Counts in-memory entries that have not been included in a Ready yet. */

@@ -221,5 +221,6 @@ function appendLabel(
   if (firstIndex === 0) return writing(others.join(", ") || otherwise);
   const after = (entries: string): string => [entries, ...others].join(", ");
   if (firstIndex !== lastIndex) return writing(after(`entries ${firstIndex} to ${lastIndex}`));
-  return { ...writing(after(`entry ${firstIndex}`)), entry: { index: firstIndex } };
+  const entry = { index: firstIndex, label: after(`${firstIndex}`) };
+  return { ...writing(`entry ${entry.label}`), entry };
 }

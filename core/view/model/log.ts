@@ -112,7 +112,9 @@ export interface LogRowView {
   readonly earlyTerms?: readonly number[];
   /** Once `earlyTerms` is empty, the first uncompacted index of the last few terms, newest first. */
   readonly termStarts?: readonly { readonly index: number; readonly term: number }[];
-  /** The state machine, if it is a key-value store: "x=3" for each key. */
+  /** The state machine: the names of the topics that the node has applied. Empty if the node is down. */
+  readonly topics?: readonly string[];
+  /** Replaces `topics` if the state machine is a key-value store: "x=3" for each key. */
   readonly values?: readonly string[];
   readonly history?: LogHistoryView;
   /** The last of the entries that a leader has truncated since the user's last step began. */
@@ -131,6 +133,10 @@ export interface LogHistoryView {
   readonly install?: { readonly atUs: number; readonly from: string; readonly index: number };
   /** The node responded to a request for a vote or a pre-vote. */
   readonly vote?: {
+    readonly atUs: number;
+    readonly candidate: string;
+    readonly term: number;
+    readonly isPreVote: boolean;
     /** Null if the vote was granted. */
     readonly refusal: VoteRefusal | null;
   };

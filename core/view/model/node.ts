@@ -115,8 +115,8 @@ export interface WriteView {
   readonly label: string;
   /** For example "writing entry 20" or "removing segment 1". */
   readonly activity: string;
-  /** Set if the write has exactly one entry. */
-  readonly entry?: { readonly index: number };
+  /** Set if the write has exactly one entry. `label` is the write's, with the bare index in place of "entry 20". */
+  readonly entry?: { readonly index: number; readonly label: string };
   /** The term, which determines the write's color. */
   readonly term: number;
   /** Interrupted by a crash. */

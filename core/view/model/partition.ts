@@ -36,6 +36,8 @@ export interface PartitionView {
   readonly highWatermark: number;
   /** The number of committed or acknowledged records lost in unclean elections. */
   readonly uncleanLossCount: number;
+  /** The replica that most recently became the leader, or left or joined the ISR. */
+  readonly lastChange?: { readonly node: string; readonly atUs: number };
   /** Sorted by node. */
   readonly replicaLogs: readonly ReplicaLogView[];
 }

@@ -6,6 +6,7 @@ import type { NodeView } from "./node.ts";
 export interface RaftView {
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
+  readonly heartbeatUs: number;
   /** The range from which a node picks its election timeout. */
   readonly timeoutMinUs: number;
   readonly timeoutMaxUs: number;

@@ -9,6 +9,7 @@ export interface ReadyView {
   readonly node: string;
   readonly number: number;
   readonly open: boolean;
+  readonly takenAtUs: number;
   readonly mustSync: boolean;
   /** The number of later Readys, none of which needed a sync. */
   readonly laterCount: number;
@@ -81,4 +82,5 @@ export interface GateView {
   readonly state: "writing" | "durable" | "none";
   readonly startedAtUs: number;
   readonly endsAtUs: number;
+  readonly bytes: number;
 }

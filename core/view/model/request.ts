@@ -32,6 +32,8 @@ export interface RequestView {
   readonly fault?: string;
   /** Whether that fault returned the error, so that `fault` names it. */
   readonly isErrorInjected?: boolean;
+  /** The leader named in the response. */
+  readonly leaderHint: string | null;
   /** The records returned by a fetch. */
   readonly records: readonly RecordView[];
 }

@@ -85,6 +85,7 @@ export const request: RequestView = {
   errorName: null,
   errorCode: 0,
   text: "no response yet",
+  leaderHint: null,
   records: [],
 };
 
@@ -176,10 +177,11 @@ export function ready(
     node: name,
     number: 87,
     open: true,
+    takenAtUs: 7_900_000,
     mustSync: true,
     laterCount: 0,
     stages,
-    gate: { state: gate, startedAtUs: 7_900_000, endsAtUs: 8_100_000 },
+    gate: { state: gate, startedAtUs: 7_900_000, endsAtUs: 8_100_000, bytes: 126 },
     syncHistoryUs: [],
     waitingEntries: 0,
     waitingMessages: [],

@@ -12,6 +12,7 @@ import type { EventOf, Past } from "./past.ts";
 /** A request's way to its broker and back. */
 export interface Exchange {
   readonly request: RequestRecord;
+  readonly sent: CausedEvent;
   /** The request's message or, if the client never got to send that, its handshake. */
   readonly message: Delivery | null;
   /** False if `message` is only the handshake. */
@@ -73,6 +74,7 @@ export function findExchange(past: Past, request: RequestRecord, sent: CausedEve
   const hit = past.last("requestFaultHit", ({ turn }) => shown !== null && turn.message === shown);
   return {
     request,
+    sent,
     message: shown,
     isSent: message !== undefined,
     response: response ?? null,

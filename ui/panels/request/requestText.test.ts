@@ -15,6 +15,7 @@ const produce: RequestView = {
   errorName: null,
   errorCode: 0,
   text: "",
+  leaderHint: null,
   records: [],
 };
 
@@ -35,6 +36,7 @@ describe("request text", () => {
       errorName: "NOT_LEADER_OR_FOLLOWER",
       errorCode: 6,
       text: "n2 is the partition leader",
+      leaderHint: "n2",
     });
     expect(response).toBe("NOT_LEADER_OR_FOLLOWER (6): n2 is the partition leader");
   });

@@ -4,7 +4,7 @@ import type { ClusterMetadata } from "../../../metadata/clusterMetadata.ts";
 import { decodeResponse, errorName, readBatchHeader } from "../../../wire/index.ts";
 import type { Request, Response } from "../../../wire/index.ts";
 import type { Flight } from "../../../sim/index.ts";
-import type { FlightView } from "../../model/network.ts";
+import type { FlightKind, FlightView } from "../../model/network.ts";
 import { nodeName } from "../../narration/richText.ts";
 import type { TopicPartition } from "../../narration/richText.ts";
 import { partitionName } from "../eventContext.ts";
@@ -12,8 +12,12 @@ import { partitionName } from "../eventContext.ts";
 /** A message's description, shared by every panel that shows it. */
 export interface MessageFacts extends Pick<
   FlightView,
-  "kind" | "answer" | "refused" | "term" | "api" | "baseOffset" | "topic" | "batch" | "name"
+  "api" | "baseOffset" | "topic" | "batch" | "name"
 > {
+  readonly kind: FlightKind;
+  readonly answer: boolean;
+  readonly refused: boolean;
+  readonly term: number;
   /** For example "ack of entry 20", without sender and receiver. */
   readonly title: string;
   /** The title without its details, such as "ack". Defaults to the title. */

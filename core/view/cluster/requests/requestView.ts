@@ -47,6 +47,7 @@ function keyOf({ id, operation, facts }: RequestRecord): string | null {
 function requestView(request: RequestRecord): RequestView {
   const { facts, outcome } = request;
   const code = outcome.kind === "answered" ? outcome.errorCode : 0;
+  const hint = outcome.kind === "answered" ? outcome.leaderHint : 0;
   const acks = facts.kind === "produce" ? ACKS[facts.acks] : null;
   const text = outcomeText(request);
   return {
@@ -65,6 +66,7 @@ function requestView(request: RequestRecord): RequestView {
     errorCode: code,
     text,
     sentence: requestSentence(request, text),
+    leaderHint: hint === 0 ? null : nodeName(hint),
     records:
       outcome.kind === "answered"
         ? outcome.records.map((record) => ({ ...record, durable: true }))

@@ -22,7 +22,7 @@ test("describes retention, segment deletion and compaction", () => {
     "n2 deleted 1 segment of orders-0. " +
       "The log now starts after offset 39, so their records are no longer readable.",
   );
-  const records = { recordsBefore: 40, recordsAfter: 5 };
+  const records = { recordsBefore: 40, recordsAfter: 5, bytesBefore: 900, bytesAfter: 300 };
   expect(textOf({ kind: "segmentsCompacted", ...range, ...records })).toBe(
     "n2 compacted orders-0: 5 of 40 records remain. " +
       "The rest were superseded by newer records with the same key, up to offset 39.",
