@@ -33,8 +33,8 @@ export default defineConfig<ClusterOptions>({
   timeout: 240_000,
   expect: { timeout: 15_000 },
   fullyParallel: true,
-  // A test often waits for its next frame, so one more worker than cores keeps them busy.
-  workers: Math.min(3, availableParallelism() + 1),
+  // A playing page keeps a core busy, so more workers than cores only draw more frames per test.
+  workers: Math.min(3, availableParallelism()),
   retries: 0,
   reporter: "list",
   // Timing tests run first, with no other tests competing for the CPU.
