@@ -163,7 +163,10 @@ describe("the view of a run", () => {
       "todo",
       "todo",
     ]);
-    expect(ready.stages[0]?.items).toEqual([]);
+    expect(ready.stages[0]).toMatchObject({
+      items: [],
+      emptyReason: "nothing; only a leader sends before persisting",
+    });
     expect(ready.stages[2]?.items[0]).toMatchObject({ held: true, detail: "held" });
     expect(ready.stages[1]?.items[0]).toMatchObject({ kind: "entry", durable: false });
     const write = view.nodes[ready.node]?.write;

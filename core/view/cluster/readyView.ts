@@ -2,6 +2,7 @@ import type { FinishedReady, OpenReady } from "../../broker/index.ts";
 import { READY_STAGES } from "../../broker/io.ts";
 import type { ReadyStage } from "../../broker/io.ts";
 import { NO_NODE } from "../../base/ids.ts";
+import type { Index } from "../../base/ids.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Entry, HardState, Message } from "../../raft/message.ts";
 import type { Ready } from "../../raft/ready.ts";
@@ -94,9 +95,10 @@ function waitingMessages(queued: readonly Message[]): ReadyItemView[] {
 }
 
 function idleStages({ state, broker }: MemberProcess): ReadyStageView[] {
+  const emptyReason = state === "running" ? "nothing yet" : "the node is down";
   return READY_STAGES.map((name) => {
     const isHeld = state === "running" && (broker?.heldStages.has(name) ?? false);
-    return { name, state: "idle", isHeld, items: [] };
+    return { name, state: "idle", isHeld, items: [], emptyReason };
   });
 }
 
@@ -128,12 +130,18 @@ function stageViews(shown: Shown, broker: MemberSource, commands: Commands): Rea
   const { ready } = shown;
   const { entries, hardState, messages, persistedMessages, committedEntries } = ready;
   const position = currentStage(shown);
+  const isOpen = position < READY_STAGES.length;
   const isPast = (name: ReadyStage): boolean => READY_STAGES.indexOf(name) < position;
-  const stage = (name: ReadyStage, items: readonly ReadyItemView[]): ReadyStageView => ({
+  const stage = (
+    name: ReadyStage,
+    items: readonly ReadyItemView[],
+    emptyReason: string,
+  ): ReadyStageView => ({
     name,
     state: stageState(position, READY_STAGES.indexOf(name)),
     isHeld: broker.heldStages.has(name),
     items,
+    emptyReason,
   });
 
   const written = snapshotItems(ready, isPast("persist") ? "saved" : "being saved");
@@ -178,11 +186,15 @@ function stageViews(shown: Shown, broker: MemberSource, commands: Commands): Rea
     });
   }
   return [
-    stage("send", messages.map(messageItem(!isPast("send")))),
-    stage("persist", written),
-    stage("sendAfter", persistedMessages.map(messageItem(!isPast("sendAfter")))),
-    stage("apply", applied),
-    stage("advance", []),
+    stage("send", messages.map(messageItem(!isPast("send"))), emptySend(broker)),
+    stage("persist", written, "nothing to write"),
+    stage(
+      "sendAfter",
+      persistedMessages.map(messageItem(!isPast("sendAfter"))),
+      "no message depends on this write",
+    ),
+    stage("apply", applied, emptyApply(entries.at(-1)?.index, broker)),
+    stage("advance", [], isOpen ? "after steps 3 and 4" : "done"),
   ];
 }
 
@@ -220,6 +232,19 @@ function messageItem(held: boolean) {
       held,
     };
   };
+}
+
+function emptySend(broker: MemberSource): string {
+  return broker.raft?.role === "leader"
+    ? "nothing to send"
+    : "nothing; only a leader sends before persisting";
+}
+
+function emptyApply(lastWritten: Index | undefined, broker: MemberSource): string {
+  if (lastWritten !== undefined && lastWritten > (broker.raft?.commit ?? 0)) {
+    return `nothing; ${lastWritten} is not committed yet`;
+  }
+  return "nothing new is committed";
 }
 
 /** Returns null if the Ready needs no sync. */

@@ -45,6 +45,8 @@ export interface ReadyStageView {
   /** Whether a breakpoint is set before this stage. */
   readonly isHeld: boolean;
   readonly items: readonly ReadyItemView[];
+  /** Shown if there are no items, such as "nothing to write". */
+  readonly emptyReason: string;
 }
 
 /** One piece of work in a Ready: something to store, send or apply. */

@@ -172,6 +172,7 @@ export function ready(
     state: stage === at ? "here" : "todo",
     isHeld: stage === held,
     items: stage === "persist" ? [ENTRY_20] : [],
+    emptyReason: "",
   }));
   return {
     node: name,
