@@ -80,7 +80,7 @@ describe("commands", () => {
     await expect(node.propose("x".repeat(100))).rejects.toMatchObject({
       code: "COMMAND_TOO_LARGE",
       mayTakeEffect: false,
-      message: expect.stringMatching(/104 bytes.*100.*did not take effect/),
+      message: expect.stringMatching(/102 bytes.*100.*did not take effect/),
     });
     await expect(node.propose(() => {})).rejects.toMatchObject({ code: "INVALID_COMMAND" });
     expect(await node.list()).toEqual([]);
