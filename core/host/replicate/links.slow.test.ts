@@ -137,6 +137,7 @@ test.each([
       identity,
       members: [],
       voters: [],
+      marks: [],
       ...named,
     }),
   );
