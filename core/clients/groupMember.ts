@@ -28,7 +28,7 @@ export interface MemberListener {
   failed(errorCode: ErrorCode): void;
 }
 
-/** What a member of either protocol gets from its consumer. */
+/** The parts that a member of either protocol gets from its consumer. */
 export interface MemberParts {
   readonly group: string;
   readonly topic: string;

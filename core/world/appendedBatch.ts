@@ -24,7 +24,7 @@ export interface Acceptance {
 
 /** A range of events during which a batch is not in its partition's log. */
 export interface Drop {
-  /** The event with which a leader went on without the batch. It precedes a stale leader's append. */
+  /** The event with which a leader continued without the batch. It precedes a stale leader's append. */
   readonly by: Moment;
   /** That event, or the stale leader's append. */
   readonly from: Moment;

@@ -11,7 +11,7 @@ import type { WorldEvent } from "./worldEvent.ts";
 type Of<Kind extends BrokerEvent["kind"]> = Extract<BrokerEvent, { kind: Kind }>;
 type Place = Pick<PartitionMetadata, "topic" | "partition">;
 
-/** A produce request: its ID in the clients' history, or an object that stands for it. */
+/** A produce request: its ID in the clients' history, or an object that identifies it. */
 export type RequestId = number | object;
 
 /** The result of one request's records for one partition. */

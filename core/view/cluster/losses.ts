@@ -62,7 +62,7 @@ export class Losses {
   }
 }
 
-/** Of the records that were lost together, the acknowledged ones come first. */
+/** Among records that were lost together, the acknowledged ones come first. */
 const inOrder = (a: LossView, b: LossView): number =>
   a.lostAtUs - b.lostAtUs || Number(a.acks === "0") - Number(b.acks === "0") || a.atUs - b.atUs;
 

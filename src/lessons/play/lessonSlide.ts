@@ -15,7 +15,7 @@ const TAGS: Readonly<Record<LessonState["phase"], readonly ScriptTag[]>> = {
   offScript: ["offScript"],
 };
 
-/** A lesson's slides are each step's question and result. Self-study goes on to the exercise, and the stage to the takeaway. */
+/** A lesson's slides are each step's question and result. Self-study continues with the exercise, and the stage to the takeaway. */
 export function lessonSlide(
   lesson: LessonState,
   position: Position,
