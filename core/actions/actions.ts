@@ -20,6 +20,7 @@ import { groupActions } from "./groupActions.ts";
 import { manualActions } from "./manualActions.ts";
 import { networkActions } from "./networkActions.ts";
 import { handOver, nodeActions } from "./nodeActions.ts";
+import { programActions } from "./programActions.ts";
 import { raftActions } from "./raftActions.ts";
 import { requestFaultActions } from "./requestFaultActions.ts";
 import { transactionActions } from "./transactionActions.ts";
@@ -34,6 +35,7 @@ export const ACTIONS = {
   ...diskActions,
   ...networkActions,
   ...clientActions,
+  ...programActions,
   ...externalClientActions,
   ...raftActions,
   ...manualActions,
@@ -76,6 +78,7 @@ export type Tables = typeof ACTIONS;
  * | `deleteTopic` | topic |
  * | `produce`, `resend`, `consume` | {@link ProduceOperation}, {@link ResendAction}, {@link ConsumeOperation} |
  * | `startProducer`, `startConsumer`, `stopClient` | {@link StartProducerAction}, {@link StartConsumerAction}, {@link StopClientAction} |
+ * | `setLoad`, `setWork`, `restartClient` | {@link SetLoadAction}, {@link SetWorkAction}, {@link RestartClientAction} |
  * | `rebalance`, `expireMember`, `ageSession` | {@link RebalanceAction}, {@link ExpireMemberAction}, {@link AgeSessionAction} |
  * | `startTransactionalProducer`, `startProcessor` | {@link StartTransactionalProducerAction}, {@link StartProcessorAction} |
  * | `beginTransaction`, `commitTransaction`, `abortTransaction` | {@link TransactionAction} |

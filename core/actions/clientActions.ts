@@ -1,13 +1,4 @@
-import {
-  choice,
-  integer,
-  nullable,
-  optional,
-  text,
-  boolean,
-  variant,
-  withRule,
-} from "../base/field.ts";
+import { integer, nullable, optional, text, boolean, variant, withRule } from "../base/field.ts";
 import type { Field } from "../base/field.ts";
 import { nodeId } from "../base/ids.ts";
 import { partitionNoun, say } from "../base/richText.ts";
@@ -17,20 +8,19 @@ import { configFields } from "../broker/console/topicConfig.ts";
 import type { AdminCommand } from "../wire/index.ts";
 import type {
   ConsumeOperation,
-  ConsumerSettings,
   CreateTopicOperation,
   ProduceOperation,
-  ProducerSettings,
 } from "../clients/clientSide.ts";
+import { POISON_VALUE } from "../clients/consumer/tuning.ts";
 import { mostUpToDateBroker } from "../machines/node/mostUpToDateBroker.ts";
 import { NODES_MAX } from "../machines/options/runOptions.ts";
 import type { RunOptions } from "../machines/options/runOptions.ts";
 import { label } from "./action.ts";
 import type { ActionTable, ActionText, ActionWorld } from "./action.ts";
-import { acks, groupProtocol, node, program } from "./fields.ts";
+import { acks, node } from "./fields.ts";
 import { mustBeDown, mustVote } from "./nodeActions.ts";
 
-/** Actions of the interactive client (c1), and actions that start and stop producers and consumers. */
+/** Actions of the interactive client (c1). */
 
 const TEXT_LENGTH_MAX = 1_000;
 export const shortText: Field<string> = {
@@ -58,7 +48,9 @@ const produce: ActionTable<ProduceOperation> = {
   check: (action, world) => mustHavePartition(action, world) ?? mustWaitForAll(action),
   take: (action, { clients }) => clients.invoke(action),
   describe: (action, { isPlain }) => ({
-    did: isPlain ? "sent a record" : say`sent a record to ${partitionNoun(action)}`,
+    did: isPlain
+      ? "sent a record"
+      : say`sent a ${action.value === POISON_VALUE ? "poison record" : "record"} to ${partitionNoun(action)}`,
     effect:
       action.acks === -1 ? "a client sent a record" : `a client wrote with acks=${action.acks}`,
   }),
@@ -228,105 +220,9 @@ const admin: ActionTable<AdminAction> = {
   describe: ({ command }) => describeCommand(command),
 };
 
-export interface StartProducerAction extends ProducerSettings {
-  readonly kind: "startProducer";
-}
-
-const startProducer: ActionTable<StartProducerAction> = {
-  fields: {
-    client: program,
-    topic,
-    acks,
-    recordsPerSecond: withRule(
-      integer(1, 10_000),
-      (min, max) => `A producer can send ${min} to ${max} records per second.`,
-    ),
-    idempotent: boolean,
-    keyCount: withRule(integer(0, 10_000), (_, max) => `A producer can use at most ${max} keys.`),
-    valueBytes: withRule(integer(0, 100_000), (_, max) => `A value can have at most ${max} bytes.`),
-    batchRecords: optional(
-      withRule(integer(1, 10_000), (min, max) => `A batch must have ${min} to ${max} records.`),
-    ),
-  },
-  words: ["client", "topic"],
-  defaults: { acks: -1, recordsPerSecond: 10, idempotent: false, keyCount: 0, valueBytes: 10 },
-  check: (action, world) => mustNotRun(action, world) ?? mustWaitForAll(action),
-  take: (action, { clients }) => clients.startProducer(action),
-  describe: ({ client, topic, recordsPerSecond, acks, idempotent }) => ({
-    did: `started producer c${client} for ${topic}`,
-    effect: `producer c${client} started`,
-    note: `It sends ${recordsPerSecond} records per second with acks=${acks === -1 ? "all" : acks}${idempotent ? " and is idempotent, so retries create no duplicates" : ""}.`,
-  }),
-};
-
-export interface StartConsumerAction extends ConsumerSettings {
-  readonly kind: "startConsumer";
-}
-
-const startConsumer: ActionTable<StartConsumerAction> = {
-  fields: {
-    client: program,
-    topic,
-    group: nullable(groupName),
-    rack: optional({
-      ...text((name) => /^.{1,100}$/.test(name), "a rack name"),
-      rule: () => "A rack name must have 1 to 100 characters.",
-    }),
-    groupProtocol,
-    isolationLevel: optional(
-      choice({
-        read_committed: "read_committed",
-        read_uncommitted: "read_uncommitted",
-      }),
-    ),
-  },
-  words: ["client", "topic"],
-  defaults: { group: null },
-  check: (action, world) => mustNotRun(action, world) ?? mustSuitProtocol(action, world),
-  take: (action, { clients }) => clients.startConsumer(action),
-  describe: ({ client, topic, group }) => ({
-    did: `started consumer c${client} for ${topic}`,
-    effect: `consumer c${client} started`,
-    note:
-      group === null
-        ? "It has no group, so it reads every partition from the beginning."
-        : `It shares the partitions with the other members of group ${group}.`,
-  }),
-};
-
-/** Stops a producer or consumer: immediately with `crash`, otherwise after its pending requests finish. */
-export interface StopClientAction {
-  readonly kind: "stopClient";
-  readonly client: number;
-  readonly crash: boolean;
-}
-
-const stopClient: ActionTable<StopClientAction> = {
-  fields: { client: program, crash: choice({ crash: true, "": false }) },
-  words: ["client", "crash"],
-  check: ({ client }, { clients }) =>
-    clients.isRunning(client) ? null : `c${client} is not running, so there is nothing to stop.`,
-  take: ({ client, crash }, { clients }) => clients.stop(client, crash),
-  describe: ({ client, crash }) => ({
-    did: `${crash ? "crashed" : "stopped"} c${client}`,
-    note: crash
-      ? "It stops immediately, without notifying the brokers."
-      : "It finishes its pending work first.",
-    isMinor: true,
-  }),
-};
-
 function describeCommand(command: AdminCommand): ActionText {
   const { did, effect } = ADMIN_COMMANDS[command.kind] as CommandTable<AdminCommand>;
   return { ...(did && { did: did(command) }), ...(effect && { effect: effect(command) }) };
-}
-
-function mustSuitProtocol(
-  { group, groupProtocol }: ConsumerSettings,
-  world: ActionWorld,
-): string | null {
-  if (groupProtocol !== "consumer") return null;
-  return group === null ? "The consumer group protocol needs a group." : mustBeCurrent(world);
 }
 
 export function mustBeCurrent({ options }: ActionWorld): string | null {
@@ -335,7 +231,9 @@ export function mustBeCurrent({ options }: ActionWorld): string | null {
     : null;
 }
 
-function mustWaitForAll(action: Pick<ProduceOperation, "acks" | "idempotent">): string | null {
+export function mustWaitForAll(
+  action: Pick<ProduceOperation, "acks" | "idempotent">,
+): string | null {
   return action.idempotent && action.acks !== -1 ? "An idempotent producer needs acks=all." : null;
 }
 
@@ -381,7 +279,4 @@ export const clientActions = {
   repair,
   removeNode,
   admin,
-  startProducer,
-  startConsumer,
-  stopClient,
 };

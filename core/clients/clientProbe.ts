@@ -1,4 +1,5 @@
 import type { ErrorCode } from "../wire/index.ts";
+import type { ConsumerTuning } from "./consumer/tuning.ts";
 
 /** A read-only view of a client, for display and checks. */
 export type ClientProbe = PersonProbe | ProducerProbe | ConsumerProbe | GuestProbe;
@@ -15,7 +16,9 @@ export interface ProducerProbe {
   readonly client: number;
   readonly topic: string;
   /** "failed" means that a newer producer with the same ID has fenced this one. */
-  readonly state: "running" | "stopping" | "failed";
+  readonly state: "running" | "stopping" | "restarting" | "failed";
+  /** Absent unless the producer generates its records. */
+  readonly load?: { readonly recordsPerSecond: number; readonly hotKeyPercent: number };
   /** -1 until an ID is assigned. Always -1 for a non-idempotent producer. */
   readonly producerId: number;
   readonly producerEpoch: number;
@@ -45,9 +48,14 @@ export interface ConsumerProbe {
   readonly group: string | null;
   /**
    * "finding": looking up its coordinator. "joining": joining its group. "stable": has its assignment.
+   * "left": has missed its poll deadline, and rejoins at its next poll. "restarting": its process is down.
    * "failed": reads nothing after a fatal error.
    */
-  readonly state: "finding" | "joining" | "stable" | "stopping" | "failed";
+  readonly state: "finding" | "joining" | "stable" | "left" | "stopping" | "restarting" | "failed";
+  /** The settings in force. Absent for a processor. */
+  readonly tuning?: Required<ConsumerTuning>;
+  /** Set from a poll that returned records until the next poll, if the records take time. */
+  readonly poll?: PollProbe;
   /** The fatal error, such as INVALID_SESSION_TIMEOUT. */
   readonly errorCode?: ErrorCode;
   readonly memberId: string;
@@ -60,6 +68,16 @@ export interface ConsumerProbe {
   readonly readCount: number;
   readonly groupProtocol?: "classic" | "consumer";
   readonly isolationLevel?: "read_committed" | "read_uncommitted";
+}
+
+/** The records that a consumer's application is working on. */
+export interface PollProbe {
+  readonly startedAtUs: number;
+  /** When the next poll is due. Null without a group. */
+  readonly deadlineUs: number | null;
+  /** In the order of processing. */
+  readonly records: readonly { readonly partition: number; readonly offset: number }[];
+  readonly doneCount: number;
 }
 
 /** An external client: a real program, such as the service under test. */

@@ -9,6 +9,8 @@ import type {
   ProduceResponse,
 } from "../wire/index.ts";
 import type { ClientProbe, GuestProbe } from "./clientProbe.ts";
+import type { ConsumerEvent } from "./consumer/consumerEvent.ts";
+import type { ConsumerTuning } from "./consumer/tuning.ts";
 import type { CommittedOffset, InputRecord } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type { IsolationLevel } from "./isolation.ts";
@@ -46,6 +48,12 @@ export interface ClientSide {
   /** Queues a step for a running transactional producer. */
   takeStep(client: number, step: TransactionStep): void;
   stop(client: number, isCrash: boolean): void;
+  /** The last settings of a producer or consumer, even a stopped one. Null for any other client. */
+  settingsOf(client: number): ProducerSettings | ConsumerSettings | null;
+  /** Changes the settings of a running client that need no restart. */
+  adjust(client: number, change: Adjustment): void;
+  /** Stops the client cleanly if it is running, and starts it with these settings. */
+  restart(settings: ProducerSettings | ConsumerSettings): void;
   /** Asks the cluster to accept a new node. */
   requestAddNode(node: NodeId, address: string, hooks?: AdminHooks): void;
   /**
@@ -151,6 +159,7 @@ export interface ClientWorld {
   readonly interceptor?: Interceptor;
   /** Whether the node is powered off, so that it cannot refuse a connection. Default false. */
   isSilent?(node: NodeId): boolean;
+  consumerReported(event: ConsumerEvent): void;
   requestSent(request: number): void;
   requestEnded(request: number): void;
   operationEnded(
@@ -165,7 +174,13 @@ export interface ClientWorld {
 /** The interface through which one client accesses the world. */
 export interface ClientHost extends Pick<
   ClientWorld,
-  "nowUs" | "wallOffsetUs" | "requestSent" | "requestEnded" | "operationEnded" | "wipeAndJoin"
+  | "nowUs"
+  | "wallOffsetUs"
+  | "consumerReported"
+  | "requestSent"
+  | "requestEnded"
+  | "operationEnded"
+  | "wipeAndJoin"
 > {
   /** Creates a connection to the node and returns its number. No traffic occurs until the first `send`. */
   connect(node: NodeId): number;
@@ -180,12 +195,14 @@ export interface Program {
   readonly probe: ClientProbe;
   /** True once the client has stopped and closed its connections. */
   readonly isOver: boolean;
-  /** The number that a producer will assign to its next record. */
-  readonly nextNumber?: number;
   stop(isCrash: boolean): void;
+  adjust?(change: Adjustment): void;
   /** Only a transactional producer has steps. */
   take?(step: TransactionStep): void;
 }
+
+/** The settings that change while a client runs. */
+export type Adjustment = Partial<ProducerLoad> & Pick<ConsumerTuning, "workMs">;
 
 /** An operation of the interactive client. */
 export type ClientOperation =
@@ -253,14 +270,20 @@ export interface AdminOperation {
 
 export type AdminHooks = Pick<AdminOperation, "onDone" | "findController">;
 
+/** How much a producer sends, and how unevenly. */
+export interface ProducerLoad {
+  readonly recordsPerSecond: number;
+  /** The share of the records that have the key "hot", and so go to one partition. Default 0. */
+  readonly hotKeyPercent?: number;
+}
+
 /**
  * A producer that sends records until it is stopped. `client` must be at least 2, because 1 is the
  * interactive client.
  */
-export interface ProducerSettings {
+export interface ProducerSettings extends ProducerLoad {
   readonly client: number;
   readonly topic: string;
-  readonly recordsPerSecond: number;
   readonly acks: 0 | 1 | -1;
   readonly idempotent: boolean;
   /** The number of keys (k0, k1, ...) to cycle through, or 0 for records without keys. */
@@ -274,7 +297,7 @@ export interface ProducerSettings {
 /**
  * A consumer that reads a topic until it is stopped: all partitions, or those that its group assigns to it.
  */
-export interface ConsumerSettings {
+export interface ConsumerSettings extends ConsumerTuning {
   readonly client: number;
   readonly topic: string;
   readonly group: string | null;

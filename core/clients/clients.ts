@@ -1,7 +1,8 @@
 import { assert } from "../base/assert.ts";
 import type { NodeId } from "../base/ids.ts";
-import type { ClientProbe } from "./clientProbe.ts";
+import type { ClientProbe, ConsumerProbe, ProducerProbe } from "./clientProbe.ts";
 import type {
+  Adjustment,
   AdminHooks,
   ClientSide,
   ClientWorld,
@@ -15,10 +16,10 @@ import type {
   TransactionStep,
 } from "./clientSide.ts";
 import { Connections } from "./connections.ts";
-import { Consumer } from "./consumer.ts";
+import { Consumer } from "./consumer/consumer.ts";
+import { RESTART_US } from "./consumer/tuning.ts";
 import { ExternalClients } from "./externalClients.ts";
 import { InteractiveClient } from "./interactiveClient.ts";
-import type { ClientParts } from "./networkClient.ts";
 import { Producer } from "./producer.ts";
 import { Processor } from "./transactions/processor.ts";
 import { TransactionalProducer } from "./transactions/transactionalProducer.ts";
@@ -26,16 +27,7 @@ import { TransactionalProducer } from "./transactions/transactionalProducer.ts";
 /** The number of the interactive client. */
 export const INTERACTIVE_CLIENT = 1;
 
-/** Creates a producer or consumer. `firstNumber` is the number of a producer's first record. */
-function createProgram(
-  settings: ProducerSettings | ConsumerSettings,
-  firstNumber: number,
-  ...parts: ClientParts
-): Program {
-  return "acks" in settings
-    ? new Producer(settings, firstNumber, ...parts)
-    : new Consumer(settings, ...parts);
-}
+type Settings = ProducerSettings | ConsumerSettings;
 
 /** Creates all clients of a world: the interactive client, producers, consumers and external clients. */
 export function createClients(
@@ -50,12 +42,17 @@ class Clients extends Connections implements ClientSide {
   readonly invoke: InteractiveClient["invoke"];
   readonly #interactive: InteractiveClient;
   readonly repairing: ReadonlySet<number>;
+  readonly #world: ClientWorld;
+  readonly #settings = new Map<number, Settings>();
+  /** For each client that was asked to stop, whether it starts again afterwards. */
+  readonly #restarts = new Map<number, boolean>();
   readonly #programs = new Map<number, Program>();
   /** A restarted client continues numbering where it left off, so that every record is unique. */
   readonly #nextNumbers = new Map<number, number>();
 
   constructor(world: ClientWorld, createExternalClients: (world: GuestsWorld) => Guests) {
     super(world, createExternalClients);
+    this.#world = world;
     const interactive = new InteractiveClient(...this.attach(INTERACTIVE_CLIENT));
     this.#interactive = interactive;
     this.invoke = interactive.invoke.bind(interactive);
@@ -106,6 +103,7 @@ class Clients extends Connections implements ClientSide {
       "source" in settings
         ? new Processor(settings, ...parts)
         : new TransactionalProducer(settings, ...parts);
+    this.#settings.delete(client);
     this.#programs.set(client, program);
   }
 
@@ -113,17 +111,75 @@ class Clients extends Connections implements ClientSide {
     this.#programs.get(client)!.take!(step);
   }
 
-  #start(settings: ProducerSettings | ConsumerSettings): void {
-    const { client } = settings;
-    const firstNumber = this.#nextNumbers.get(client) ?? 1;
-    const program = createProgram(settings, firstNumber, ...this.attach(client));
-    this.#programs.set(client, program);
+  settingsOf(client: number): Settings | null {
+    return this.#settings.get(client) ?? null;
+  }
+
+  adjust(client: number, change: Adjustment): void {
+    this.#settings.set(client, { ...this.#settings.get(client)!, ...change });
+    this.#programs.get(client)!.adjust?.(change);
   }
 
   stop(client: number, isCrash: boolean): void {
     const program = this.#programs.get(client);
     assert(program !== undefined, "a client must be running to be stopped");
+    this.#restarts.set(client, false);
     program.stop(isCrash);
-    if (program.nextNumber !== undefined) this.#nextNumbers.set(client, program.nextNumber);
+  }
+
+  restart(settings: Settings): void {
+    const { client } = settings;
+    if (!this.isRunning(client)) return this.#start(settings);
+    this.#settings.set(client, settings);
+    const program = this.#programs.get(client)!;
+    if (program instanceof Downtime) return;
+    this.#restarts.set(client, true);
+    program.stop(false);
+  }
+
+  #start(settings: Settings): void {
+    const { client } = settings;
+    const parts = this.attach(client);
+    const program =
+      "acks" in settings
+        ? new Producer(settings, this.#nextNumbers.get(client) ?? 1, ...parts)
+        : new Consumer(settings, ...parts);
+    program.onOver = (isPoisoned = false) => this.#ended(client, program, isPoisoned);
+    this.#restarts.delete(client);
+    this.#settings.set(client, settings);
+    this.#programs.set(client, program);
+  }
+
+  /** A supervisor restarts a consumer that a poison record has crashed, unless it was asked to stop. */
+  #ended(client: number, program: Producer | Consumer, isPoisoned: boolean): void {
+    if (program instanceof Producer) this.#nextNumbers.set(client, program.nextNumber);
+    if (!(this.#restarts.get(client) ?? isPoisoned)) return;
+    const downtime = new Downtime(program.probe);
+    this.#programs.set(client, downtime);
+    this.#world.startTimer(client, RESTART_US, () => {
+      if (downtime.isOver) return false;
+      const settings = this.#settings.get(client)!;
+      if (!("acks" in settings)) {
+        const { group, topic } = settings;
+        const after = isPoisoned ? "poison" : "restart";
+        this.#world.consumerReported({ kind: "consumerRestarted", client, group, topic, after });
+      }
+      this.#start(settings);
+      return true;
+    });
+  }
+}
+
+/** A client between the end of its process and the start of the next one. */
+class Downtime implements Program {
+  readonly probe: ClientProbe;
+  isOver = false;
+
+  constructor(last: ProducerProbe | ConsumerProbe) {
+    this.probe = { ...last, state: "restarting" };
+  }
+
+  stop(): void {
+    this.isOver = true;
   }
 }

@@ -193,6 +193,25 @@ export interface ReadRun {
   readonly atUs: number;
 }
 
+/**
+ * Records at consecutive offsets that a consumer's application has finished, at `atUs`. With work per record, each record
+ * has its own run. A processor records none, because its transaction decides what counts.
+ */
+export interface ProcessedRun extends Required<ReadRun> {
+  readonly topicId: string;
+  /** The leader epoch of the last record, or of the markers if there is no record. */
+  readonly leaderEpoch: number;
+  /**
+   * The consumer's position before the run. The offsets from here to `firstOffset` have no record for it, because of
+   * compaction, markers or aborted transactions. A run without records only passes such a gap.
+   */
+  readonly fromOffset: number;
+  /** When the work on the run began. */
+  readonly startedAtUs: number;
+  /** Set if the run is a poison record that the application gave up on. */
+  readonly poison?: "skip" | "deadLetter";
+}
+
 /** A change of a consumer's position in a partition. */
 export interface Seek {
   readonly client: number;
@@ -213,7 +232,8 @@ export interface AssignmentChange {
   readonly group: string;
   readonly topic: string;
   readonly partitions: readonly number[];
-  readonly cause: "started" | "rebalanced" | "stopped" | "crashed";
+  /** "left": the member missed its poll deadline, although it still works on its last poll. */
+  readonly cause: "started" | "rebalanced" | "left" | "stopped" | "crashed";
   readonly atUs: number;
 }
 
@@ -283,6 +303,7 @@ export interface History {
   readonly acknowledged: readonly AcknowledgedRecord[];
   readonly unacknowledged: readonly UnacknowledgedRecord[];
   readonly reads: readonly ReadRun[];
+  readonly processed?: readonly ProcessedRun[];
   readonly seeks: readonly Seek[];
   readonly assignments?: readonly AssignmentChange[];
   readonly commits: readonly CommittedOffset[];

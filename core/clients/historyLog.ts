@@ -11,6 +11,7 @@ import type {
   CommittedOffset,
   History,
   OperationRecord,
+  ProcessedRun,
   ReadRun,
   Reply,
   RequestFacts,
@@ -40,6 +41,8 @@ const RECORD_BYTES = 150;
 export class HistoryLog implements History {
   /** Receives the frame in which a produce request is sent. */
   onProduceFrame?: (frame: Uint8Array, request: number) => void;
+  /** Receives each run of records that a consumer has processed. */
+  onProcessed?: (run: ProcessedRun) => void;
   readonly #keepsAll: boolean;
   #requests: RequestRecord[] = [];
   #requestCount = 0;
@@ -50,6 +53,7 @@ export class HistoryLog implements History {
   readonly #acknowledged: AcknowledgedRecord[] = [];
   readonly unacknowledged: UnacknowledgedRecord[] = [];
   readonly reads: ReadRun[] = [];
+  readonly #processed: ProcessedRun[] = [];
   readonly seeks: Seek[] = [];
   readonly assignments: AssignmentChange[] = [];
   readonly commits: CommittedOffset[] = [];
@@ -78,6 +82,10 @@ export class HistoryLog implements History {
 
   get acknowledged(): readonly AcknowledgedRecord[] {
     return this.#acknowledged;
+  }
+
+  get processed(): readonly ProcessedRun[] {
+    return this.#processed;
   }
 
   /** The estimated memory of the requests with the records that they fetched, and of the operations. */
@@ -180,6 +188,12 @@ export class HistoryLog implements History {
     this.#acknowledgedEnds.set(key, end);
   }
 
+  process(run: ProcessedRun): void {
+    this.#processed.push(run);
+    if (this.#processed.length >= 2 * OTHERS_KEPT) this.#forget();
+    this.onProcessed?.(run);
+  }
+
   acknowledgedCount(client: number, topic: string, partition: number): number {
     return this.#acknowledgedCounts.get(partitionKey(topic, partition))?.get(client) ?? 0;
   }
@@ -196,6 +210,7 @@ export class HistoryLog implements History {
       this.#acknowledged,
       unacknowledged,
       reads,
+      this.#processed,
       seeks,
       this.assignments,
       commits,

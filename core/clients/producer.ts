@@ -7,7 +7,7 @@ import type { ProducePartitionResponse } from "../wire/index.ts";
 import type { RequestFacts } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type { RunOptions } from "../machines/options/runOptions.ts";
-import type { ClientHost, ProducerSettings, Program } from "./clientSide.ts";
+import type { Adjustment, ClientHost, ProducerSettings, Program } from "./clientSide.ts";
 import type { ProducerProbe } from "./clientProbe.ts";
 import { isInvalidMetadata, MetadataCache } from "./metadataCache.ts";
 import { partitionOfKey } from "../wire/partitioner.ts";
@@ -42,7 +42,8 @@ const AFTER_APPEND: ReadonlySet<ErrorCode> = new Set([
  * batches to prevent duplicates.
  */
 export class Producer implements Program {
-  readonly #settings: ProducerSettings;
+  onOver: () => void = () => {};
+  #settings: ProducerSettings;
   readonly #options: RunOptions;
   readonly #host: ClientHost;
   readonly #history: HistoryLog;
@@ -105,9 +106,10 @@ export class Producer implements Program {
   }
 
   get probe(): ProducerProbe {
-    const { client, topic } = this.#settings;
+    const { client, topic, recordsPerSecond, hotKeyPercent = 0 } = this.#settings;
     return {
       kind: "producer",
+      load: { recordsPerSecond, hotKeyPercent },
       client,
       topic,
       state: this.#state === "over" ? "stopping" : this.#state,
@@ -121,6 +123,12 @@ export class Producer implements Program {
     };
   }
 
+  adjust(change: Adjustment): void {
+    this.#settings = { ...this.#settings, ...change };
+    this.#dueSinceUs = this.#host.nowUs;
+    this.#dueCount = 0;
+  }
+
   stop(isCrash: boolean): void {
     if (isCrash) return this.#end();
     this.#state = "stopping";
@@ -130,6 +138,7 @@ export class Producer implements Program {
   #end(): void {
     this.#failAll("over");
     this.#network.closeAll();
+    this.onOver();
   }
 
   #endIfEmpty(): void {
@@ -189,9 +198,9 @@ export class Producer implements Program {
   }
 
   #generateRecord(partitionCount: number, nowUs: number): void {
-    const { client, keyCount, valueBytes } = this.#settings;
+    const { client, valueBytes } = this.#settings;
     const number = this.#nextNumber++;
-    const key = keyCount === 0 ? null : `k${number % keyCount}`;
+    const key = keyOf(number, this.#settings);
     const partition =
       key === null
         ? this.#stickyPartition % partitionCount
@@ -407,6 +416,13 @@ export class Producer implements Program {
     }
     return count;
   }
+}
+
+/** The hot key's records are spread evenly, and the others take turns as if those were not there. */
+function keyOf(number: number, { keyCount, hotKeyPercent = 0 }: ProducerSettings): string | null {
+  const hotCount = Math.floor((number * hotKeyPercent) / 100);
+  if (hotCount > Math.floor(((number - 1) * hotKeyPercent) / 100)) return "hot";
+  return keyCount === 0 ? null : `k${(number - hotCount) % keyCount}`;
 }
 
 function requestFacts(

@@ -20,6 +20,7 @@ export type { CausedEvent, Delivery, HistoryKind, Turn } from "../world/causeLog
 export type {
   ClientProbe,
   ConsumerProbe,
+  PollProbe,
   GuestProbe,
   PersonProbe,
   ProducerProbe,
@@ -50,6 +51,7 @@ export type {
   InputRecord,
   OperationRecord,
   ReadRecord,
+  ProcessedRun,
   ReadRun,
   RequestFacts,
   RequestFrames,
@@ -105,13 +107,19 @@ export type { ClientSide, ClientWorld, Guests, GuestsWorld } from "../clients/cl
 export type { TransactionStep } from "../clients/clientSide.ts";
 export type { MaxVersions } from "../clients/versions.ts";
 export type { Tables } from "../actions/actions.ts";
+export type { AdminAction, ResendAction } from "../actions/clientActions.ts";
 export type {
-  AdminAction,
-  ResendAction,
+  RestartClientAction,
+  RestartSettings,
+  SetLoadAction,
+  SetWorkAction,
   StartConsumerAction,
   StartProducerAction,
   StopClientAction,
-} from "../actions/clientActions.ts";
+} from "../actions/programActions.ts";
+export type { ConsumerEvent, ConsumerFact } from "../clients/consumer/consumerEvent.ts";
+export { POISON_VALUE } from "../clients/consumer/tuning.ts";
+export type { ConsumerTuning } from "../clients/consumer/tuning.ts";
 export type {
   ReadMetadataAction,
   ReadRecordAction,
@@ -142,6 +150,7 @@ export type {
   CreateTopicOperation,
   ProduceOperation,
   ProcessorSettings,
+  ProducerLoad,
   ProducerSettings,
   TransactionalSettings,
 } from "../clients/clientSide.ts";

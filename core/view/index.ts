@@ -26,6 +26,8 @@ export type {
 } from "../report/runReport.ts";
 export type { AdminCommand } from "../wire/index.ts";
 export type * from "./model/clients.ts";
+export type * from "./model/consumption.ts";
+export type { ConsumerTuning } from "../clients/consumer/tuning.ts";
 export { flightLabel } from "./narration/flightLabel.ts";
 export { EVENTS_MAX, LANES_WINDOW_US } from "./model/world.ts";
 export type {

@@ -684,6 +684,7 @@ export class BaseWorld {
       },
       serving: (...args) => this.#checkers.serving(...args),
       isSilent: (node) => !nodes.processOf(node).hasPower,
+      consumerReported: (event) => this.#emit(NO_NODE, event),
       requestSent: (request) => this.#emit(NO_NODE, { kind: "requestSent", request }),
       requestEnded: (request) => this.#emit(NO_NODE, { kind: "requestEnded", request }),
       operationEnded: (operation, createdTopic, produced) =>

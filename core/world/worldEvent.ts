@@ -3,6 +3,7 @@ import type { NodeId } from "../base/ids.ts";
 import type { BrokerEvent } from "../broker/event.ts";
 import type { Action } from "../actions/actions.ts";
 import type { Violation } from "../invariants/checker.ts";
+import type { ConsumerEvent } from "../clients/consumer/consumerEvent.ts";
 import type { RequestFaultHit } from "../clients/requests/faultSpec.ts";
 import type { Flight } from "../machines/network/network.ts";
 
@@ -82,6 +83,7 @@ export type SimulationEvent =
   /** The user delivered a message that had crossed its link before the link was cut. */
   | { readonly kind: "messagePassedCut"; readonly flight: Flight }
   | RequestFaultHit
+  | ConsumerEvent
   | { readonly kind: "requestSent"; readonly request: number }
   /** The request received a response, timed out, or had its connection refused. */
   | { readonly kind: "requestEnded"; readonly request: number }

@@ -100,6 +100,7 @@ export class BrokerClients {
       requestSent: (request) => host.requestChanged({ kind: "requestSent", request }),
       requestEnded: (request) => host.requestChanged({ kind: "requestEnded", request }),
       operationEnded: () => {},
+      consumerReported: () => {},
       wipeAndJoin: () => false,
     };
   }

@@ -77,6 +77,7 @@ export class FakeCluster implements ClientHost {
     this.#timers.push({ atUs: this.nowUs + afterUs, wake });
   }
 
+  consumerReported(): void {}
   requestSent(): void {}
   requestEnded(): void {}
   operationEnded(): void {}

@@ -160,7 +160,9 @@ export const RUN_OPTIONS = {
   transactionPartitionVerification: optional(boolean),
   /** How long a producer keeps retrying a record. Default 30 s. */
   producerDeliveryTimeoutUs: withDefault(atLeast(0), 30_000_000),
-  /** The interval between a group member's offset commits. Default 1 s. */
+  /** The max.poll.interval.ms of simulated consumers that choose none. Default as long as `groupSessionTimeoutMs`. */
+  consumerMaxPollIntervalMs: optional(wireMs(1)),
+  /** The interval between a group member's automatic commits. Default 1 s. */
   consumerCommitIntervalUs: withDefault(timerUs, 1_000_000),
   /**
    * The age at which producers and consumers refresh their metadata to discover new partitions. Default 300

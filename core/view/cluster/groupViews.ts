@@ -164,10 +164,14 @@ export class ClientViews {
         const view = clientView(client);
         const { kind, what, state, facts, groupProtocol, isolationLevel } = view;
         const figures = facts.flatMap((fact) => [fact.what, fact.number]);
+        const settings = Object.values<unknown>(view.tuning ?? view.load ?? {});
         return [
           this.#known
             .at(view.id)
-            .of([kind, what, state, groupProtocol, isolationLevel, ...figures], () => view),
+            .of(
+              [kind, what, state, groupProtocol, isolationLevel, ...settings, ...figures],
+              () => view,
+            ),
         ];
       });
   }
@@ -190,6 +194,7 @@ function clientView(client: Running): ClientView {
       ...view,
       acknowledgedCount: client.acknowledgedCount,
       waitingCount: client.queuedCount,
+      ...(client.load && { load: client.load }),
     };
   }
   const { group, groupProtocol, isolationLevel } = client;
@@ -199,6 +204,7 @@ function clientView(client: Running): ClientView {
     ...(group !== null && { group }),
     ...(groupProtocol && { groupProtocol }),
     ...(isolationLevel && { isolationLevel }),
+    ...(client.tuning && { tuning: client.tuning }),
   };
 }
 

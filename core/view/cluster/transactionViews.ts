@@ -177,7 +177,7 @@ function producerState(
   request: RequestRecord | undefined,
   { transactions = [] }: History,
 ): TransactionalProducerView["state"] {
-  if (state !== "running") return state === "failed" ? "fenced" : state;
+  if (state !== "running") return state === "failed" ? "fenced" : "stopping";
   if (producerEpoch < 0) return "starting";
   const api = request?.facts.kind === "transaction" ? request.facts.api : null;
   // The next transaction may already be queued while EndTxn is being retried.

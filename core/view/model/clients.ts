@@ -1,4 +1,6 @@
 import type { AssignmentChange } from "../../clients/history.ts";
+import type { ConsumerTuning } from "../../clients/consumer/tuning.ts";
+import type { ConsumptionView, PollView } from "./consumption.ts";
 import type { InspectionView } from "./inspection.ts";
 import type { PartitionDetailView, ReadBackView, SentRecordView } from "./partitionDetail.ts";
 import type { RequestFaultView } from "./requestFault.ts";
@@ -23,6 +25,8 @@ export interface BrokerPartView {
   /** The partitions selected by `LookedAt.drawn`, keyed by name. */
   readonly partitionDetails: Readonly<Record<string, PartitionDetailView>>;
   readonly groups: readonly GroupView[];
+  /** What each group has processed and committed, sorted by name. Absent until a group reads. */
+  readonly consumption?: readonly ConsumptionView[];
   /** The recent assignments of simulated group members, oldest first. */
   readonly assignments?: readonly AssignmentView[];
   /** The members that were most recently dropped from their groups, oldest first. */
@@ -221,6 +225,12 @@ export interface ClientView {
   readonly group?: string;
   readonly groupProtocol?: "classic" | "consumer";
   readonly isolationLevel?: "read_committed" | "read_uncommitted";
+  /** The settings in force of a simulated consumer that is not a processor. */
+  readonly tuning?: Required<ConsumerTuning>;
+  /** Set while a consumer works on a poll whose records take time. */
+  readonly poll?: PollView;
+  /** The settings in force of a producer that generates its records. */
+  readonly load?: { readonly recordsPerSecond: number; readonly hotKeyPercent: number };
 }
 
 /** A client statistic, such as "acknowledged 41", "group g, generation 2" or "orders-1 at 7". */

@@ -104,6 +104,8 @@ export interface LookedAt {
   readonly drawn?: string | null;
   /** Includes the records of every partition of the user's topics, as long as there are at most 12. */
   readonly overview?: boolean | null;
+  /** The partitions, separated by spaces, for which every group that reads them has a lane. */
+  readonly lanes?: string | null;
   /** The partition, or `METADATA_LOG`, whose newest writes are in the view. */
   readonly written?: string | null;
   /** Simulates a power loss after this byte of the disk's last segment (see `DiskCutView`). */

@@ -1,22 +1,27 @@
-import type { NodeId } from "../base/ids.ts";
-import { allowedSessionTimeoutMs } from "../broker/groups/groupTimeouts.ts";
-import { CoordinatorType, ErrorCode, isRetriable } from "../wire/index.ts";
-import type { ClientRequest, ClientResponse, JoinGroupResponse, RequestOf } from "../wire/index.ts";
-import type { GroupApi, Reply, RequestFacts } from "./history.ts";
-import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
-import type { RunOptions } from "../machines/options/runOptions.ts";
-import type { ConsumerProbe } from "./clientProbe.ts";
-import type { ClientHost } from "./clientSide.ts";
+import type { NodeId } from "../../base/ids.ts";
+import { allowedSessionTimeoutMs } from "../../broker/groups/groupTimeouts.ts";
+import { CoordinatorType, ErrorCode, isRetriable } from "../../wire/index.ts";
+import type {
+  ClientRequest,
+  ClientResponse,
+  JoinGroupResponse,
+  RequestOf,
+} from "../../wire/index.ts";
+import type { GroupApi, Reply, RequestFacts } from "../history.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
+import type { ConsumerProbe } from "../clientProbe.ts";
+import type { ClientHost } from "../clientSide.ts";
 import {
   assignRanges,
   decodeAssignment,
   decodeSubscription,
   encodeAssignment,
   encodeSubscription,
-} from "./consumerProtocol.ts";
-import type { MetadataCache } from "./metadataCache.ts";
-import type { NetworkClient } from "./networkClient.ts";
-import { UNRECORDED } from "./networkClient.ts";
+} from "../consumerProtocol.ts";
+import type { MetadataCache } from "../metadataCache.ts";
+import type { NetworkClient } from "../networkClient.ts";
+import { UNRECORDED } from "../networkClient.ts";
 
 /** Called by a member when partitions are assigned or revoked (Kafka: ConsumerRebalanceListener). */
 export interface MemberListener {

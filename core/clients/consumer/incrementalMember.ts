@@ -1,10 +1,10 @@
-import type { NodeId } from "../base/ids.ts";
-import { CoordinatorType, ErrorCode } from "../wire/index.ts";
-import type { ClientRequest, ResponseOf } from "../wire/index.ts";
-import type { ConsumerProbe } from "./clientProbe.ts";
+import type { NodeId } from "../../base/ids.ts";
+import { CoordinatorType, ErrorCode } from "../../wire/index.ts";
+import type { ClientRequest, ResponseOf } from "../../wire/index.ts";
+import type { ConsumerProbe } from "../clientProbe.ts";
 import { isFatal } from "./groupMember.ts";
 import type { Member, MemberParts } from "./groupMember.ts";
-import { UNRECORDED } from "./networkClient.ts";
+import { UNRECORDED } from "../networkClient.ts";
 
 type Assignment = NonNullable<
   ResponseOf<"consumerGroupHeartbeat">["assignment"]

@@ -1,22 +1,22 @@
-import { leaderEpoch, offset } from "../base/ids.ts";
-import type { LeaderEpoch, NodeId } from "../base/ids.ts";
-import { cached } from "../base/maps.ts";
-import { partitionKey } from "../metadata/clusterMetadata.ts";
-import { ErrorCode, NO_TOPIC_ID } from "../wire/index.ts";
-import type { ClientRequest, ClientResponse, FetchPartitionResponse } from "../wire/index.ts";
-import type { AssignmentChange, ReadRecord, Reply, RequestFacts, Seek } from "./history.ts";
-import type { HistoryLog } from "./historyLog.ts";
-import type { RunOptions } from "../machines/options/runOptions.ts";
-import type { ClientHost, ConsumerSettings, Program } from "./clientSide.ts";
-import type { ConsumerProbe } from "./clientProbe.ts";
+import { leaderEpoch, offset } from "../../base/ids.ts";
+import type { LeaderEpoch, NodeId } from "../../base/ids.ts";
+import { cached } from "../../base/maps.ts";
+import { partitionKey } from "../../metadata/clusterMetadata.ts";
+import { ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
+import type { ClientRequest, ClientResponse, FetchPartitionResponse } from "../../wire/index.ts";
+import type { AssignmentChange, ReadRecord, Reply, RequestFacts, Seek } from "../history.ts";
+import type { HistoryLog } from "../historyLog.ts";
+import type { RunOptions } from "../../machines/options/runOptions.ts";
+import type { ClientHost, ConsumerSettings, Program } from "../clientSide.ts";
+import type { ConsumerProbe } from "../clientProbe.ts";
 import { GroupMember } from "./groupMember.ts";
 import type { Member, MemberListener } from "./groupMember.ts";
 import { IncrementalMember } from "./incrementalMember.ts";
-import { ISOLATION_LEVELS } from "./isolation.ts";
-import { isInvalidMetadata, MetadataCache } from "./metadataCache.ts";
-import { readBatches, valueName } from "./records.ts";
-import { UNRECORDED } from "./networkClient.ts";
-import type { NetworkClient } from "./networkClient.ts";
+import { ISOLATION_LEVELS } from "../isolation.ts";
+import { isInvalidMetadata, MetadataCache } from "../metadataCache.ts";
+import { readBatches, valueName } from "../records.ts";
+import { UNRECORDED } from "../networkClient.ts";
+import type { NetworkClient } from "../networkClient.ts";
 
 /** The consumer's state for one assigned partition. */
 interface Position {
@@ -54,6 +54,7 @@ const EARLIEST = -2;
  * offsets and commits its progress.
  */
 export class Consumer implements Program {
+  onOver: (isPoisoned?: boolean) => void = () => {};
   readonly #settings: ConsumerSettings;
   readonly #options: RunOptions;
   readonly #host: ClientHost;
@@ -166,6 +167,7 @@ export class Consumer implements Program {
     this.#positions = new Map();
     this.#network.closeAll();
     this.#recordAssignment(isCrash ? "crashed" : "stopped");
+    this.onOver();
   }
 
   #recordAssignment(cause: AssignmentChange["cause"]): void {

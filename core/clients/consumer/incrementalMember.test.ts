@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { ClientFrame } from "../machines/network/network.ts";
-import { DEFAULT_RUN_OPTIONS } from "../machines/options/runOptions.ts";
-import { World } from "../world/world.ts";
+import type { ClientFrame } from "../../machines/network/network.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
+import { World } from "../../world/world.ts";
 
 /** The recent requests of a member that has its assignment. */
 function steadyRequests(): readonly ClientFrame[] {
