@@ -143,7 +143,7 @@ class Clients extends Connections implements ClientSide {
     const program =
       "acks" in settings
         ? new Producer(settings, this.#nextNumbers.get(client) ?? 1, ...parts)
-        : new Consumer(settings, ...parts);
+        : new Consumer(settings, null, ...parts);
     program.onOver = (isPoisoned = false) => this.#ended(client, program, isPoisoned);
     this.#restarts.delete(client);
     this.#settings.set(client, settings);

@@ -180,7 +180,7 @@ export interface UnacknowledgedRecord extends RecordIdentity {
   readonly atUs: number;
 }
 
-/** Records at consecutive offsets that a consumer received in one fetch response. */
+/** Records at consecutive offsets that one poll returned to a consumer. */
 export interface ReadRun {
   readonly client: number;
   readonly group: string | null;
@@ -199,7 +199,7 @@ export interface ReadRun {
  */
 export interface ProcessedRun extends Required<ReadRun> {
   readonly topicId: string;
-  /** The leader epoch of the last record, or of the markers if there is no record. */
+  /** The leader epoch of all its records, or of the markers if there is no record. */
   readonly leaderEpoch: number;
   /**
    * The consumer's position before the run. The offsets from here to `firstOffset` have no record for it, because of

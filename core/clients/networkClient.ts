@@ -50,7 +50,7 @@ export function produceRequest(
   { topic, acks }: { readonly topic: string; readonly acks: 0 | 1 | -1 },
   batches: readonly OutgoingBatch[],
   { produceTimeoutMs: timeoutMs }: RunOptions,
-): ClientRequest {
+): RequestOf<"produce"> {
   const partitions = batches.map((batch) => {
     const {
       partition,
@@ -103,6 +103,8 @@ export class NetworkClient {
   readonly client: number;
   /** Applies to connections that are opened later. */
   maxVersions: MaxVersions = {};
+  /** Set by a consumer that also produces, whose produce requests must not wait behind its fetches. */
+  producesApart = false;
   readonly #options: RunOptions;
   readonly #host: ClientHost;
   readonly #history: HistoryLog;
@@ -117,6 +119,10 @@ export class NetworkClient {
     this.#options = options;
     this.#host = host;
     this.#history = history;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
   /** The ID that the next recorded request gets. */
@@ -187,6 +193,7 @@ export class NetworkClient {
 
   #connectionsFor(request: ClientRequest): Map<NodeId, Connection> {
     if ("transactionalId" in request && request.transactionalId !== null) return this.#transacting;
+    if (request.api === "produce" && this.producesApart) return this.#transacting;
     return isForCoordinator(request) ? this.#coordinating : this.#main;
   }
 

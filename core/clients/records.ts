@@ -3,7 +3,7 @@ import { utf8Decode } from "../base/utf8.ts";
 import { decodeCompressedBatch } from "../wire/codecs.ts";
 import { splitBatches } from "../wire/index.ts";
 import type { FetchPartitionResponse } from "../wire/index.ts";
-import type { ReadRecord } from "./history.ts";
+import type { ReadRecord, ReadRun } from "./history.ts";
 import { deliveryFilter } from "./isolation.ts";
 
 interface ReadBatches {
@@ -45,6 +45,31 @@ export function readBatches(
     }
   }
   return { records: read, nextOffset, leaderEpoch };
+}
+
+/** Splits records at the gaps that compaction, markers and aborted records leave. */
+export function consecutiveRuns(
+  records: readonly ReadRecord[],
+): readonly (readonly ReadRecord[])[] {
+  const runs: ReadRecord[][] = [];
+  for (const [at, record] of records.entries()) {
+    if (record.offset - 1 === records[at - 1]?.offset) runs.at(-1)!.push(record);
+    else runs.push([record]);
+  }
+  return runs;
+}
+
+/** Describes records at consecutive offsets for the history. */
+export function readRun(
+  { client, group, topic }: Pick<ReadRun, "client" | "group" | "topic">,
+  partition: number,
+  records: readonly ReadRecord[],
+  atUs: number,
+  firstOffset: number = records[0]!.offset,
+): Required<ReadRun> {
+  const keys = records.map(({ key }) => key);
+  const values = records.map(({ value }) => valueName(value));
+  return { client, group, topic, partition, firstOffset, keys, values, atUs };
 }
 
 export function textOf(bytes: Uint8Array | null): string {

@@ -223,7 +223,7 @@ export class BrokerRules {
       this.#fullFetches.set(request, live.broker.expandFetch?.(request) ?? request);
     if (request.api === "deleteRecords") live.deletions[isPending ? "add" : "delete"](request);
     if (OFFSET_APIS.has(request.api)) this.#offsets ??= new OffsetRules(this, this.clocks);
-    else if (request.api !== "fetch") return null;
+    else if (request.api !== "fetch" && request.api !== "listOffsets") return null;
     return this.#offsets?.serving(live.broker, request, isPending, client) ?? null;
   }
 

@@ -1,5 +1,4 @@
 import type { NodeId } from "../../base/ids.ts";
-import { allowedSessionTimeoutMs } from "../../broker/groups/groupTimeouts.ts";
 import { CoordinatorType, ErrorCode, isRetriable } from "../../wire/index.ts";
 import type {
   ClientRequest,
@@ -8,7 +7,6 @@ import type {
   RequestOf,
 } from "../../wire/index.ts";
 import type { GroupApi, Reply, RequestFacts } from "../history.ts";
-import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
 import type { RunOptions } from "../../machines/options/runOptions.ts";
 import type { ConsumerProbe } from "../clientProbe.ts";
 import type { ClientHost } from "../clientSide.ts";
@@ -22,9 +20,12 @@ import {
 import type { MetadataCache } from "../metadataCache.ts";
 import type { NetworkClient } from "../networkClient.ts";
 import { UNRECORDED } from "../networkClient.ts";
+import type { ConsumerTuning } from "./tuning.ts";
 
 /** Called by a member when partitions are assigned or revoked (Kafka: ConsumerRebalanceListener). */
 export interface MemberListener {
+  /** False while the application works on its records. Partitions are assigned and revoked only inside a poll. */
+  isPolling(): boolean;
   /** The consumer owns these partitions until `revoked`. */
   assigned(partitions: readonly number[]): void;
   /** The listener commits, stops reading all partitions that are not kept, and then calls `then`. */
@@ -37,6 +38,7 @@ export interface MemberListener {
 export interface MemberParts {
   readonly group: string;
   readonly topic: string;
+  readonly tuning: Required<ConsumerTuning>;
   readonly options: RunOptions;
   readonly host: ClientHost;
   readonly network: NetworkClient;
@@ -48,6 +50,8 @@ export interface MemberParts {
 export function isFatal(errorCode: ErrorCode): boolean {
   return errorCode !== ErrorCode.NONE && !isRetriable(errorCode);
 }
+
+type MemberState = "finding" | "joining" | "stable" | "left" | "over";
 
 /** A consumer's membership in its group, under either protocol. */
 export type Member = Pick<GroupMember, keyof GroupMember>;
@@ -61,6 +65,8 @@ const PROTOCOL_TYPE = "consumer";
 const PROTOCOL = "range";
 /** Kafka recommends a heartbeat.interval.ms of a third of the session timeout. */
 const HEARTBEATS_PER_SESSION = 3;
+/** The default of heartbeat.interval.ms. */
+const HEARTBEAT_INTERVAL_MAX_US = 3_000_000;
 
 /**
  * A consumer's group membership under the classic protocol: find the coordinator, join, assign partitions if
@@ -70,8 +76,9 @@ const HEARTBEATS_PER_SESSION = 3;
 export class GroupMember {
   heartbeat: ConsumerProbe["heartbeat"];
   readonly #parts: MemberParts;
-  readonly #sessionTimeoutMs: number;
-  #state: "finding" | "joining" | "stable" | "over" = "finding";
+  #state: MemberState = "finding";
+  /** Set if the member has to join again at its next poll. */
+  #isRejoinDue = false;
   #coordinator: NodeId | null = null;
   #memberId = "";
   #generation = -1;
@@ -82,11 +89,10 @@ export class GroupMember {
 
   constructor(parts: MemberParts) {
     this.#parts = parts;
-    this.#sessionTimeoutMs = consumerSessionTimeoutMs(parts.options);
     this.#findCoordinator();
   }
 
-  get state(): "finding" | "joining" | "stable" | "over" {
+  get state(): MemberState {
     return this.#state;
   }
 
@@ -103,12 +109,11 @@ export class GroupMember {
     return this.#coordinator;
   }
 
-  /** Sends LeaveGroup if the coordinator is known. Always calls `then`. */
+  /** Sends LeaveGroup if the coordinator is known, unless the member is static. Always calls `then`. */
   leave(then: () => void): void {
     const isMember = this.#memberId !== "" && this.#coordinator !== null;
-    this.#state = "over";
-    this.#round++;
-    if (!isMember) return then();
+    this.end();
+    if (!isMember || this.#parts.tuning.instanceId !== null) return then();
     const { groupId, memberId } = this.#identity();
     const members = [{ memberId, groupInstanceId: null, reason: null }];
     this.#send(
@@ -116,6 +121,20 @@ export class GroupMember {
       () => then(),
       this.#requestFacts("leaveGroup"),
     );
+  }
+
+  /** The application has missed its poll deadline. */
+  leaveUntilPoll(): void {
+    this.leave(() => {});
+    this.#state = "left";
+    this.#memberId = "";
+    this.#generation = -1;
+    this.#isRejoinDue = true;
+  }
+
+  /** The application has called `poll` again. */
+  polled(): void {
+    if (this.#isRejoinDue && this.#state !== "over") this.#rejoin();
   }
 
   end(): void {
@@ -164,7 +183,7 @@ export class GroupMember {
         return this.#retryLater(() => this.#findCoordinator());
       }
       this.#coordinator = found.nodeId === -1 ? null : found.nodeId;
-      if (this.#state === "stable") this.#scheduleHeartbeat();
+      if (this.#state === "stable") this.#resumeHeartbeats();
       else this.#join();
     };
     this.#parts.network.send(this.#parts.metadata.nextNode(), request, facts, onReply);
@@ -173,15 +192,15 @@ export class GroupMember {
   #join(): void {
     this.#state = "joining";
     const round = ++this.#round;
-    const sessionTimeoutMs = this.#sessionTimeoutMs;
+    const { sessionTimeoutMs, maxPollIntervalMs, instanceId } = this.#parts.tuning;
     const metadata = encodeSubscription({ topics: [this.#parts.topic] });
     const request: ClientRequest = {
       api: "joinGroup",
       groupId: this.#parts.group,
       sessionTimeoutMs,
-      rebalanceTimeoutMs: sessionTimeoutMs,
+      rebalanceTimeoutMs: maxPollIntervalMs,
       memberId: this.#memberId,
-      groupInstanceId: null,
+      groupInstanceId: instanceId,
       protocolType: PROTOCOL_TYPE,
       protocols: [{ name: PROTOCOL, metadata }],
       reason: null,
@@ -192,7 +211,7 @@ export class GroupMember {
         return this.#rediscoverCoordinator();
       this.#joined(reply.response);
     };
-    const timeoutUs = sessionTimeoutMs * 1_000 + JOIN_MARGIN_US;
+    const timeoutUs = maxPollIntervalMs * 1_000 + JOIN_MARGIN_US;
     this.#send(request, onReply, this.#requestFacts("joinGroup"), timeoutUs);
   }
 
@@ -205,13 +224,13 @@ export class GroupMember {
     if (response.errorCode !== ErrorCode.NONE) return this.#handleError(response.errorCode);
     this.#memberId = response.memberId;
     this.#generation = response.generationId;
-    const isLeader = response.leader === response.memberId && !response.skipAssignment;
     this.#assignedCounts = new Map();
-    if (!isLeader) return this.#sync([]);
-    this.#assign(response.members);
+    if (response.leader !== response.memberId) return this.#sync([]);
+    this.#assign(response.members, response.skipAssignment);
   }
 
-  #assign(members: JoinGroupResponse["members"]): void {
+  /** A static leader that returns skips the assignment, but must still watch the partition counts (KIP-814). */
+  #assign(members: JoinGroupResponse["members"], isSkipped: boolean): void {
     const round = this.#round;
     const subscribed = members.map(({ memberId, metadata }) => ({
       memberId,
@@ -221,12 +240,13 @@ export class GroupMember {
     // Refresh the metadata first; otherwise newly added partitions would be left unassigned.
     this.#parts.metadata.refresh(this.#parts.topic, (hasResponse) => {
       if (round !== this.#round) return;
-      if (!hasResponse) return this.#assign(members);
+      if (!hasResponse) return this.#assign(members, isSkipped);
       this.#assignedCounts = new Map(
         subscribed
           .flatMap(({ topics }) => topics)
           .map((topic) => [topic, this.#parts.metadata.partitionCount(topic)]),
       );
+      if (isSkipped) return this.#sync([]);
       const ranges = assignRanges(subscribed, (topic) =>
         this.#parts.metadata.partitionCount(topic),
       );
@@ -252,13 +272,14 @@ export class GroupMember {
       this.#parts.listener.assigned(decodeAssignment(assignment)?.get(this.#parts.topic) ?? []);
       this.#scheduleHeartbeat();
     };
-    const timeoutUs = this.#sessionTimeoutMs * 1_000 + JOIN_MARGIN_US;
+    const timeoutUs = this.#parts.tuning.maxPollIntervalMs * 1_000 + JOIN_MARGIN_US;
     this.#send(request, onReply, this.#requestFacts("syncGroup"), timeoutUs);
   }
 
   #scheduleHeartbeat(): void {
     const round = this.#round;
-    const afterUs = Math.floor((this.#sessionTimeoutMs * 1_000) / HEARTBEATS_PER_SESSION);
+    const shareUs = (this.#parts.tuning.sessionTimeoutMs * 1_000) / HEARTBEATS_PER_SESSION;
+    const afterUs = Math.min(Math.floor(shareUs), HEARTBEAT_INTERVAL_MAX_US);
     this.heartbeat = { atUs: this.#parts.host.nowUs + afterUs, afterUs };
     this.#parts.host.startTimer(afterUs, () => {
       if (round !== this.#round) return false;
@@ -276,7 +297,7 @@ export class GroupMember {
     });
   }
 
-  #handleError(errorCode: ErrorCode, mayFail = true): void {
+  #handleError(errorCode: ErrorCode, isOwnRequest = true): void {
     switch (errorCode) {
       case ErrorCode.NOT_COORDINATOR:
       case ErrorCode.COORDINATOR_NOT_AVAILABLE:
@@ -291,7 +312,9 @@ export class GroupMember {
         this.#generation = -1;
         return this.#rejoin();
       default:
-        if (mayFail && isFatal(errorCode)) return this.#fail(errorCode);
+        // Heartbeats continue through the failures of commits, however often those are retried.
+        if (!isOwnRequest) return;
+        if (isFatal(errorCode)) return this.#fail(errorCode);
         // The coordinator is loading the group or cannot write, so the request is retried.
         return this.#state === "stable"
           ? this.#resumeHeartbeats()
@@ -306,7 +329,7 @@ export class GroupMember {
 
   #resumeHeartbeats(): void {
     this.#round++;
-    this.#scheduleHeartbeat();
+    if (this.#generation >= 0) this.#scheduleHeartbeat();
   }
 
   #rediscoverCoordinator(): void {
@@ -316,7 +339,10 @@ export class GroupMember {
 
   /** Revokes the partitions of a stable member and joins again. */
   #rejoin(): void {
-    const wasStable = this.#state === "stable";
+    const wasStable = this.#state === "stable" || this.#state === "left";
+    this.#isRejoinDue = !this.#parts.listener.isPolling();
+    // The heartbeats continue, so the coordinator waits for this member until its rebalance timeout.
+    if (this.#isRejoinDue) return this.#resumeHeartbeats();
     this.#state = "joining";
     const round = ++this.#round;
     if (!wasStable) return this.#retryLater(() => this.#join());
@@ -336,7 +362,8 @@ export class GroupMember {
 
   #identity() {
     const { memberId, generation: generationId } = this;
-    return { groupId: this.#parts.group, generationId, memberId, groupInstanceId: null };
+    const { group: groupId, tuning } = this.#parts;
+    return { groupId, generationId, memberId, groupInstanceId: tuning.instanceId };
   }
 
   #requestFacts(api: GroupApi): RequestFacts {
@@ -352,12 +379,4 @@ export class GroupMember {
     if (this.#coordinator === null) return this.#retryLater(() => this.#findCoordinator());
     this.#parts.network.send(this.#coordinator, request, facts, onReply, undefined, timeoutUs);
   }
-}
-
-/** The default adapts to the brokers' limits. A chosen value is sent as it is, and a broker may reject it. */
-function consumerSessionTimeoutMs(options: RunOptions): number {
-  const { groupSessionTimeoutMs: wantedMs, groupForcedSessionTimeoutMs } = options;
-  return wantedMs === DEFAULT_RUN_OPTIONS.groupSessionTimeoutMs
-    ? allowedSessionTimeoutMs(wantedMs, options)
-    : (groupForcedSessionTimeoutMs ?? wantedMs);
 }

@@ -13,6 +13,8 @@ type Assignment = NonNullable<
 /** The member epochs with a special meaning. */
 const JOINING = 0;
 const LEAVING = -1;
+/** A static member keeps its partitions until its session ends. */
+const LEAVING_TEMPORARILY = -2;
 
 /**
  * A consumer's group membership under the protocol of KIP-848. The coordinator sends an assignment in a heartbeat
@@ -31,6 +33,8 @@ export class IncrementalMember implements Member {
   #target: Assignment | null = null;
   #isRevoking = false;
   #isOver = false;
+  /** From a missed poll deadline until the next poll. */
+  #hasLeft = false;
   /** After an error, the next heartbeat repeats the subscription, which makes the coordinator repeat the assignment. */
   #isInSync = false;
   #isInFlight = false;
@@ -45,6 +49,7 @@ export class IncrementalMember implements Member {
 
   get state(): Member["state"] {
     if (this.#isOver) return "over";
+    if (this.#hasLeft) return "left";
     if (this.#epoch !== JOINING) return "stable";
     return this.#coordinator === null ? "finding" : "joining";
   }
@@ -60,8 +65,29 @@ export class IncrementalMember implements Member {
 
   leave(then: () => void): void {
     this.end();
+    if (this.#hasLeft) then();
+    else this.#sendLeave(then);
+  }
+
+  leaveUntilPoll(): void {
+    this.#sendLeave(() => {});
+    this.#hasLeft = true;
+    this.#round++;
+    this.#epoch = JOINING;
+    this.#target = [];
+    this.#isInSync = false;
+    this.#isInFlight = false;
+  }
+
+  polled(): void {
+    this.#hasLeft = false;
+    this.#reconcile();
+  }
+
+  #sendLeave(then: () => void): void {
     if (this.#coordinator === null) return then();
-    this.#parts.network.send(this.#coordinator, this.#request(LEAVING), UNRECORDED, () => then());
+    const epoch = this.#parts.tuning.instanceId === null ? LEAVING : LEAVING_TEMPORARILY;
+    this.#parts.network.send(this.#coordinator, this.#request(epoch), UNRECORDED, () => then());
   }
 
   end(): void {
@@ -82,9 +108,9 @@ export class IncrementalMember implements Member {
   }
 
   #heartbeat(): void {
-    const isFenced = this.#epoch === JOINING && this.#isRevoking;
+    const isFenced = this.#epoch === JOINING && (this.#isRevoking || this.#owned.length > 0);
     if (this.#isOver || this.#isInFlight || isFenced) return;
-    this.#round++;
+    const round = ++this.#round;
     this.#isInFlight = true;
     const node = this.#coordinator;
     const owned = this.#owned;
@@ -97,8 +123,8 @@ export class IncrementalMember implements Member {
       request,
       UNRECORDED,
       (reply) => {
+        if (this.#isOver || round !== this.#round) return;
         this.#isInFlight = false;
-        if (this.#isOver) return;
         const response = reply.kind === "answered" ? reply.response : null;
         if (response?.api === "consumerGroupHeartbeat") return this.#answered(response, owned);
         const found = response?.api === "findCoordinator" ? response.coordinators[0] : undefined;
@@ -117,9 +143,9 @@ export class IncrementalMember implements Member {
       groupId: this.#parts.group,
       memberId: this.memberId,
       memberEpoch,
-      instanceId: null,
+      instanceId: this.#parts.tuning.instanceId,
       rackId: null,
-      rebalanceTimeoutMs: this.#isInSync ? -1 : this.#parts.options.groupSessionTimeoutMs,
+      rebalanceTimeoutMs: this.#isInSync ? -1 : this.#parts.tuning.maxPollIntervalMs,
       subscribedTopicNames: this.#isInSync ? null : [this.#parts.topic],
       subscribedTopicRegex: null,
       serverAssignor: null,
@@ -156,6 +182,7 @@ export class IncrementalMember implements Member {
   #reconcile(): void {
     const target = this.#target;
     if (target === null || this.#isRevoking || this.#isOver) return;
+    if (!this.#parts.listener.isPolling()) return;
     this.#target = null;
     if (JSON.stringify(target) === JSON.stringify(this.#owned)) return;
     const partitions = target.flatMap((topic) => topic.partitions);

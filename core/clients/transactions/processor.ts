@@ -38,8 +38,8 @@ export class Processor implements Program, RecordSink {
     const reading = { client, topic: source, group: this.#group, groupProtocol };
     this.#consumer = new Consumer(
       { ...reading, isolationLevel: "read_committed" },
-      ...shared,
       this,
+      ...shared,
     );
   }
 

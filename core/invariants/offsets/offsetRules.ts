@@ -78,6 +78,10 @@ export class OffsetRules {
     const { metadata, appliedIndex, isClean } = this.#cluster;
     if (request.api === "deleteGroups" || request.api === "offsetDelete")
       this.#sent.deleting(request, isPending, this.#clocks.nowMs);
+    if (request.api === "listOffsets" && !isPending) {
+      const asker = this.#arrivals.get(request)?.client ?? Infinity;
+      if (asker <= CLIENTS_MAX) this.#consumed.listed(asker, request);
+    }
     if (!isPending) return null;
     const isBehind = broker.appliedIndex < appliedIndex;
     const { batchCount } = this.#logged;
