@@ -88,7 +88,12 @@ export function Group({ group, area, xOf }: GroupProps): ReactNode {
 
 export function GroupFuture({ group, area, xOf }: GroupProps): ReactNode {
   const { lanes, lanesY, pitch } = layoutOf(group, area, useSceneBox().text);
-  return <Future xOf={xOf} lanesY={lanesY} pitch={pitch} laneCount={lanes.length} />;
+  return (
+    <Future
+      xOf={xOf}
+      area={{ ...area, y: lanesY, height: (lanes.length - 1 + BAR_SHARE) * pitch }}
+    />
+  );
 }
 
 function Members({ group, area }: Omit<GroupProps, "xOf">): ReactNode {

@@ -19,6 +19,9 @@ export const BAR_SHARE = 0.86;
 /** The room that an event's label needs on the right of its tick. */
 const EVENT_EM = 6.5;
 
+/** The times at both ends of the axis. */
+export type TimeRange = readonly [fromUs: number, toUs: number];
+
 export interface PartProps {
   readonly area: Area;
   /** Times outside the axis are at its start or its end. */
@@ -141,10 +144,7 @@ export function Axis({ xOf, y }: AxisProps): ReactNode {
     ));
 }
 
-interface FutureProps extends Pick<PartProps, "xOf"> {
-  readonly lanesY: number;
-  readonly pitch: number;
-  readonly laneCount: number;
+interface FutureProps extends PartProps {
   /** The time of lanes that do not follow the playhead. */
   readonly atUs?: number | undefined;
 }
@@ -153,7 +153,7 @@ interface FutureProps extends Pick<PartProps, "xOf"> {
  * Covers the bars after the current time. The browser scales an HTML element without repainting the
  * drawing, which it would do for a growing bar.
  */
-export function Future({ xOf, lanesY, pitch, laneCount, atUs }: FutureProps): ReactNode {
+export function Future({ xOf, area, atUs }: FutureProps): ReactNode {
   const cover = useRef<HTMLDivElement>(null);
   const left = xOf(0);
   const width = xOf(Infinity) - left;
@@ -161,6 +161,6 @@ export function Future({ xOf, lanesY, pitch, laneCount, atUs }: FutureProps): Re
     const share = 1 - (xOf(atUs ?? nowUs) - left) / width;
     cover.current?.style.setProperty("transform", `scaleX(${share.toFixed(4)})`);
   });
-  const rows = { top: lanesY - 2, height: (laneCount - 1 + BAR_SHARE) * pitch + 4 };
+  const rows = { top: area.y - 2, height: area.height + 4 };
   return <div ref={cover} className="lanes-future" style={{ left, width, ...rows }} />;
 }

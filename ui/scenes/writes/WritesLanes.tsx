@@ -56,7 +56,7 @@ export const WritesLanes = memo(function WritesLanes(props: WritesLanesProps): R
           <Label x={0} y={0.75 * em} width={width}>
             <Span isStrong>{title}</Span> <Span tone="quiet">with acks=all</Span>
           </Label>
-          <rect className="writes-band" {...band} height={bottom - band.y} rx={10} />
+          <rect className="lanes-band" {...band} height={bottom - band.y} rx={10} />
           <Events events={events} area={{ ...band, height: EVENTS_EM * em }} xOf={xOf} />
           {lanes.map(({ name, partitions, drawn, bars }, at) => {
             const area = {
@@ -85,7 +85,11 @@ export const WritesLanes = memo(function WritesLanes(props: WritesLanesProps): R
           })}
           <Axis xOf={xOf} y={bottom + 0.75 * em} />
         </Drawing>
-        <Future xOf={xOf} lanesY={lanesY} pitch={pitch} laneCount={lanes.length} atUs={atUs} />
+        <Future
+          xOf={xOf}
+          area={{ ...band, y: lanesY, height: (lanes.length - 1 + BAR_SHARE) * pitch }}
+          atUs={atUs}
+        />
       </SceneBoxContext>
     </div>
   );

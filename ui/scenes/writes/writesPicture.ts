@@ -1,6 +1,6 @@
 import type { PeriodView, RejectionReason, RunMarkView, WorldView } from "@chronik/core/view";
 import { numberOf, topicOf } from "../../shared/partitionName.ts";
-import type { Bar, LaneEvent } from "../group/Lanes.tsx";
+import type { Bar, LaneEvent, TimeRange } from "../group/Lanes.tsx";
 import { phrase } from "../partition/picture.ts";
 import type { Phrase } from "../partition/picture.ts";
 import { joinStalls } from "./joinStalls.ts";
@@ -9,9 +9,6 @@ export type WrittenWorld = Pick<
   WorldView,
   "nowUs" | "periods" | "partitionNames" | "nodes" | "run"
 >;
-
-/** The times at both ends of the axis. */
-export type TimeRange = readonly [fromUs: number, toUs: number];
 
 export interface WritesPicture {
   readonly range: TimeRange;

@@ -1,5 +1,4 @@
 import { LANES_WINDOW_US } from "@chronik/core/view";
-import type { WorldView } from "@chronik/core/view";
 import { scaleLinear } from "d3-scale";
 import { select } from "d3-selection";
 import { zoom, zoomIdentity } from "d3-zoom";
@@ -19,7 +18,7 @@ import { formatSeconds } from "../../../shared/timeText.ts";
 import { useTrack } from "../../../shared/track.ts";
 import { eventsLadder, isTooDense, readableSpanUs } from "./eventsLadder.ts";
 import { keyOf, modifierOf } from "../../../shared/keys.ts";
-import { isPlaying } from "../../../shared/isPlaying.ts";
+import { useSampledWorld } from "../../../shared/hooks/useSampledWorld.ts";
 
 /** The playhead's place, as a share of the height. */
 const PLAYHEAD = 0.86;
@@ -41,7 +40,7 @@ export function AllEvents(): ReactNode {
 
 function Diagram(): ReactNode {
   const { dispatch, frames, store } = usePage();
-  const world = useSampledWorld();
+  const world = useSampledWorld(REDRAW_US);
   const lit = useView(({ brush }) =>
     /^(?:message|write|entry|request):/.test(brush ?? "") ? brush : null,
   );
@@ -160,17 +159,6 @@ function Diagram(): ReactNode {
       </div>
     </section>
   );
-}
-
-/** The world, updated only at intervals during playback. */
-function useSampledWorld(): WorldView | null {
-  const kept = useRef<WorldView | null>(null);
-  return useView((state) => {
-    const { world, playback } = state;
-    const ageUs = Math.abs((world?.nowUs ?? Infinity) - (kept.current?.nowUs ?? -Infinity));
-    if (!isPlaying(state) || ageUs >= playback.speed * REDRAW_US) kept.current = world;
-    return kept.current;
-  });
 }
 
 /** Fits the steps of the explanation that the user comes from, or else a few messages, as far as the view's history reaches. */

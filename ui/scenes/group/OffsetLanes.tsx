@@ -1,0 +1,204 @@
+import { isEqual } from "@chronik/core/base";
+import type { OffsetLaneView, PeriodView } from "@chronik/core/view";
+import { sum } from "d3-array";
+import { scaleLinear } from "d3-scale";
+import { memo } from "react";
+import type { ReactNode } from "react";
+import { countText } from "../../shared/countText.ts";
+import { Drawing } from "../marks/Drawing.tsx";
+import { Fitting, Label, Span } from "../marks/Label.tsx";
+import { toneClass } from "../marks/paint.ts";
+import type { Area } from "../partition/layout.ts";
+import { Fitted } from "../partition/parts.tsx";
+import { phrase } from "../partition/picture.ts";
+import { SceneBoxContext, useSceneBox } from "../sceneBox.ts";
+import type { SceneBox } from "../sceneBox.ts";
+import { Axis, Bars, Events, Future } from "./Lanes.tsx";
+import type { LaneEvent, TimeRange } from "./Lanes.tsx";
+import { OffsetPlot } from "./OffsetPlot.tsx";
+import { offsetRangeOf, offsetShapes } from "./offsetShapes.ts";
+import { ownerBars } from "./ownerBars.ts";
+import "./group.css";
+
+export interface TitledLane {
+  /** Such as a branch's name. Default: the partition. */
+  readonly title?: string;
+  readonly lane: OffsetLaneView;
+  /** Where the lines end. Pass a sampled time (`useSampledWorld`), because each change repaints them. */
+  readonly nowUs: number;
+  /** The partition's periods, from which the strip shows when its owner had no leader to fetch from. */
+  readonly periods?: readonly PeriodView[] | undefined;
+  /** Draws only the strip of owners. */
+  readonly isFolded?: boolean;
+}
+
+export interface LaneHeights {
+  /** The height of a lane's lines, without its title and its strip. */
+  readonly plotHeight: number;
+  /** The height of a folded lane. */
+  readonly stripHeight?: number;
+}
+
+interface OffsetLanesProps extends LaneHeights {
+  readonly lanes: readonly TitledLane[];
+  readonly range: TimeRange;
+  /** Ticks above the lanes. Without this, they have no row. */
+  readonly events?: readonly LaneEvent[] | undefined;
+  /** Whether the strips grow with the playhead between two renders. */
+  readonly followsPlayhead?: boolean;
+  /** Default: true. */
+  readonly hasAxis?: boolean;
+}
+
+export const EVENTS_EM = 1.6;
+export const AXIS_EM = 1.5;
+export const STRIP_EM = 1.6;
+const TITLE_EM = 1.7;
+const GAP_EM = 0.5;
+/** The height that an unfolded lane needs beside its lines. */
+export const PLOT_FRAME_EM: number = TITLE_EM + STRIP_EM + 2 * GAP_EM;
+
+/** Partitions' offsets over time, each above the strip of its owners. They share both scales, and take the box's width. */
+export const OffsetLanes = memo(function OffsetLanes(props: OffsetLanesProps): ReactNode {
+  const { lanes, range, events, plotHeight, followsPlayhead = false, hasAxis = true } = props;
+  const box = useSceneBox();
+  const { width, text: em } = box;
+  const { stripHeight = STRIP_EM * em } = props;
+  const xOf = scaleLinear(range, sidesOf(box, lanes)).clamp(true);
+  const shapes = lanes.map(({ lane, nowUs }) => offsetShapes(lane, [range[0], nowUs]));
+  const offsets = offsetRangeOf(shapes.filter((_, at) => !lanes[at]!.isFolded));
+  const heights = lanes.map(({ isFolded }) =>
+    isFolded ? stripHeight : plotHeight + PLOT_FRAME_EM * em,
+  );
+  const top = events === undefined ? 0 : EVENTS_EM * em;
+  const bottom = top + sum(heights);
+  const height = bottom + (hasAxis ? AXIS_EM * em : 0);
+  const rows = lanes.map((titled, at) => {
+    const y = top + sum(heights.slice(0, at));
+    const isLast = at === lanes.length - 1;
+    const end =
+      y + heights[at]! - (titled.isFolded ? 0.14 * stripHeight : (isLast ? 1 : 2) * GAP_EM * em);
+    const stripY = titled.isFolded ? y : end - (STRIP_EM - 0.2) * em;
+    return { ...titled, y, strip: { x: 0, y: stripY, width, height: end - stripY } };
+  });
+  const explained = lanes.findIndex(({ lane, isFolded }) => !isFolded && isHarmed(lane));
+  return (
+    <div className="offset-lanes" style={{ height }}>
+      <SceneBoxContext value={{ ...box, height }}>
+        <Drawing label="Each partition over time">
+          <rect className="lanes-band" width={width} height={bottom} rx={10} />
+          {events && <Events events={events} area={{ x: 0, y: 0, width, height: top }} xOf={xOf} />}
+          {rows.map(({ lane, nowUs, title, isFolded, y, strip }, at) => {
+            if (isFolded) return null;
+            const plotY = y + TITLE_EM * em;
+            const plot = {
+              x: xOf(0),
+              y: plotY,
+              width: width - xOf(0),
+              height: strip.y - 8 - plotY,
+            };
+            return (
+              <g key={at}>
+                {events?.map(({ atUs, words }, index) => (
+                  <path
+                    key={index}
+                    className={`offsets-event ${toneClass(words.tone)}`}
+                    d={`M${xOf(atUs)} ${y}V${strip.y}`}
+                  />
+                ))}
+                {at === rows.length - 1 ? null : (
+                  <path className="offsets-divider" d={`M0 ${y + heights[at]! - 4}H${width}`} />
+                )}
+                <Title title={title} lane={lane} y={y + 0.85 * em} />
+                <OffsetPlot
+                  name={[title, lane.partition].filter(Boolean).join(", ")}
+                  {...{ lane, nowUs, xOf }}
+                  shapes={shapes[at]!}
+                  area={plot}
+                  yOf={scaleLinear(offsets, [plot.y + plot.height, plot.y]).clamp(true)}
+                  isExplained={at === explained}
+                />
+              </g>
+            );
+          })}
+          {rows.map((row, at) => (
+            <Strip key={at} {...row} fromUs={range[0]} xOf={xOf} />
+          ))}
+          {hasAxis ? <Axis xOf={xOf} y={bottom + 0.8 * em} /> : null}
+        </Drawing>
+        {rows.map(({ strip, nowUs }, at) => (
+          <Future key={at} xOf={xOf} area={strip} atUs={followsPlayhead ? undefined : nowUs} />
+        ))}
+      </SceneBoxContext>
+    </div>
+  );
+}, isEqual);
+
+const isHarmed = ({ repeatedCount, skippedCount, marks }: OffsetLaneView): boolean =>
+  repeatedCount + skippedCount + marks.length > 0;
+
+/** The ends of the axis. Folded lanes have their names on the left, and lines their values on the right. */
+function sidesOf({ width, text: em, small }: SceneBox, lanes: readonly TitledLane[]): number[] {
+  const hasPlot = lanes.some(({ isFolded }) => !isFolded);
+  const isWide = width > 40 * em;
+  const left = isWide ? 6.4 : hasPlot ? 0.7 : 5.2;
+  return [left * em, width - (hasPlot ? 8.6 * small : 0.7 * em)];
+}
+
+function Title(
+  props: Pick<TitledLane, "lane"> & { title: string | undefined; y: number },
+): ReactNode {
+  const { title, lane, y } = props;
+  const { width, text: em, small } = useSceneBox();
+  const { partition, similarCount, lag, repeatedCount, skippedCount } = lane;
+  const names = [...(title === undefined ? [] : [partition])];
+  const like = similarCount === 0 ? [] : [`and ${similarCount} like it`];
+  const facts = (lagText: string): string => [...names, ...like, lagText].join(" · ");
+  const harm = (twice: string, never: string): string =>
+    (repeatedCount === 0 ? "" : `  ${countText(repeatedCount)} ${twice}`) +
+    (skippedCount === 0 ? "" : `  ${countText(skippedCount)} ${never}`);
+  const lagText = `lag ${countText(lag)}`;
+  const explained = lane.commits.length === 0 ? lagText : `${lagText} (written − committed)`;
+  return (
+    <Label x={0.7 * em} y={y} width={width - 1.4 * em}>
+      <Span isStrong>{title ?? partition}</Span>
+      {"  "}
+      <Span size={small} tone="quiet">
+        <Fitting texts={[facts(explained), facts(explained), facts(lagText)]} />
+      </Span>
+      <Span size={small} tone="bad" isStrong>
+        <Fitting texts={[harm("processed twice", "never processed"), harm("twice", "skipped")]} />
+      </Span>
+    </Label>
+  );
+}
+
+interface StripProps extends TitledLane {
+  readonly strip: Area;
+  readonly fromUs: number;
+  readonly xOf: (atUs: number) => number;
+}
+
+function Strip({ lane, nowUs, periods, isFolded, strip, fromUs, xOf }: StripProps): ReactNode {
+  const { text: em } = useSceneBox();
+  const { partition, similarCount } = lane;
+  const bars = ownerBars(lane.owners, periods ?? [], [fromUs, nowUs]);
+  const more = similarCount === 0 ? "" : ` +${similarCount}`;
+  const name = isFolded
+    ? phrase("ink", partition + more, `…${partition.slice(partition.lastIndexOf("-"))}${more}`)
+    : phrase("quiet", "owner");
+  // Without room on the left, a name goes where the lines have their values.
+  const [from, to] = xOf(0) > 3 * em ? [0.7 * em, xOf(0)] : [xOf(Infinity) + 8, strip.width];
+  return (
+    <g role="img" aria-label={`${partition}: ${bars.map(({ labels }) => labels[0]).join(", ")}`}>
+      <Fitted
+        phrase={name}
+        x={from}
+        y={strip.y + strip.height / 2}
+        width={to - from - 3}
+        isSmall={!isFolded}
+      />
+      <Bars bars={bars} area={strip} xOf={xOf} />
+    </g>
+  );
+}

@@ -1,0 +1,179 @@
+import type { OffsetLaneView, OffsetPoint, StrokeView } from "@chronik/core/view";
+import { greatest } from "d3-array";
+import type { ReactNode } from "react";
+import { countText } from "../../shared/countText.ts";
+import { Label } from "../marks/Label.tsx";
+import type { Tone } from "../marks/paint.ts";
+import type { Area } from "../partition/layout.ts";
+import { useSceneBox } from "../sceneBox.ts";
+import { isJump, spread } from "./offsetShapes.ts";
+import type { OffsetLine, OffsetShapes } from "./offsetShapes.ts";
+
+/** In pixels: the least distance between two rings or crosses, and the height below which a jump needs a callout. */
+const MARKS_APART = 20;
+const JUMP_MIN = 12;
+
+interface OffsetPlotProps {
+  readonly name: string;
+  readonly lane: OffsetLaneView;
+  readonly shapes: OffsetShapes;
+  readonly nowUs: number;
+  /** Includes the room for the labels at the ends of the lines. */
+  readonly area: Area;
+  readonly xOf: (atUs: number) => number;
+  readonly yOf: (offset: number) => number;
+  /** Whether the kinds of marks are named. Once in a drawing is enough. */
+  readonly isExplained: boolean;
+}
+
+/** One partition's offsets over time. Each kind of mark is a single path, so that a long run costs no more elements. */
+export function OffsetPlot(props: OffsetPlotProps): ReactNode {
+  const { name, lane, shapes, area, xOf, yOf } = props;
+  const { written, deleted, position, strokes, commits, guides } = shapes;
+  const at = ([atUs, offset]: OffsetPoint): string =>
+    `${xOf(atUs).toFixed(1)} ${yOf(offset).toFixed(1)}`;
+  const path = (...lines: readonly OffsetLine[]): string =>
+    lines.map((line) => (line.length === 0 ? "" : `M${line.map(at).join("L")}l0 0`)).join("");
+  const stamps = (points: OffsetLine, shape: string): string =>
+    apart(points, xOf)
+      .map((point) => `M${at(point)}${shape}`)
+      .join("");
+  const linesOf = (kind: StrokeView["kind"]): OffsetLine[] =>
+    strokes.filter((stroke) => stroke.kind === kind).map(({ points }) => points);
+  const marksOf = (kind: string): OffsetLine =>
+    lane.marks
+      .filter((mark) => mark.kind === kind && xOf(mark.atUs) > area.x)
+      .map(({ atUs, offset }) => [atUs, offset]);
+  const tinyEnds = (kind: StrokeView["kind"]): OffsetLine =>
+    linesOf(kind)
+      .filter((line) => Math.abs(yOf(line[0]![1]) - yOf(line.at(-1)![1])) < JUMP_MIN)
+      .map((line) => greatest(line, ([, offset]) => -offset)!);
+  const floor = (line: OffsetLine): string => `V${area.y + area.height}H${xOf(line[0]![0])}z`;
+  return (
+    <g role="img" aria-label={plotSentence(name, lane)}>
+      <path className="offsets-backlog" d={path(shapes.backlog)} />
+      {deleted.length === 0 ? null : (
+        <path className="offsets-deleted" d={path(deleted) + floor(deleted)} />
+      )}
+      <path className="offsets-guide" d={path(...guides)} />
+      <path className="offsets-written" d={path(written)} />
+      <path className="offsets-position" d={path(...flatsOf(position))} />
+      <path className="offsets-first" d={path(...linesOf("first"))} />
+      <path className="offsets-commit" d={stamps(commits, RING)} />
+      <path className="offsets-rewind" d={path(...linesOf("rewind"))} />
+      <path className="offsets-repeat" d={path(...linesOf("repeat"))} />
+      <path className="offsets-skip" d={path(...linesOf("skip"))} />
+      <path
+        className="offsets-callout"
+        d={stamps(tinyEnds("rewind"), BACK) + stamps(tinyEnds("skip"), FORWARD)}
+      />
+      <path className="offsets-failed" d={stamps(marksOf("commitFailed"), CROSS)} />
+      <path className="offsets-poison" d={stamps(marksOf("poison"), DIAMOND)} />
+      <EndLabels {...props} />
+      <HarmLabels {...props} />
+    </g>
+  );
+}
+
+const RING = "m-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0";
+const CROSS = "m-4 -16l8 8m0 -8l-8 8";
+const DIAMOND = "m0 -6l6 6l-6 6l-6 -6z";
+const BACK = "m-5.5 5h11l-5.5 9z";
+const FORWARD = "m0 5l5.5 9h-11z";
+
+/** Keeps the last point in each column of the plot, so that the marks neither overlap nor jitter. */
+function apart(points: OffsetLine, xOf: OffsetPlotProps["xOf"]): OffsetLine {
+  const column = (at: number): number => Math.floor(xOf(points[at]![0]) / MARKS_APART);
+  return points.filter((_, at) => at === points.length - 1 || column(at) !== column(at + 1));
+}
+
+const flatsOf = (line: OffsetLine): OffsetLine[] =>
+  line.flatMap((point, at) => (line[at + 1]?.[1] === point[1] ? [[point, line[at + 1]!]] : []));
+
+interface Ending {
+  readonly word: string;
+  readonly offset: number;
+  readonly tone: Tone;
+}
+
+/** The present value of each line, from the top down. */
+function endingsOf({ written, strokes, commits, deleted }: OffsetLaneView): readonly Ending[] {
+  const stroke = strokes.at(-1);
+  const lines: readonly (readonly [string, OffsetLine, Tone])[] = [
+    ["written", written, "client"],
+    ["processed", stroke?.points ?? [], stroke?.kind === "repeat" ? "bad" : "ink"],
+    ["committed", commits, "quiet"],
+    ["deleted", deleted, "quiet"],
+  ];
+  return lines
+    .flatMap(([word, line, tone]) =>
+      line.length === 0 ? [] : { word, offset: line.at(-1)![1], tone },
+    )
+    .toSorted((one, other) => other.offset - one.offset);
+}
+
+function EndLabels({ lane, nowUs, area, xOf, yOf }: OffsetPlotProps): ReactNode {
+  const { small } = useSceneBox();
+  const endings = endingsOf(lane);
+  const ys = spread(
+    endings.map(({ offset }) => yOf(offset)),
+    1.1 * small,
+    [area.y, area.y + area.height],
+  );
+  return endings.map(({ word, offset, tone }, at) => (
+    <Label key={word} x={xOf(nowUs) + 8} y={Math.round(ys[at]!)} size={small} tone={tone} isStrong>
+      {`${word} ${countText(offset)}`}
+    </Label>
+  ));
+}
+
+const MARK_NAMES = { commitFailed: "commit failed", poison: "poison record" } as const;
+
+/** Names the first mark above the lines, and the first jump below them, where the plot is empty. */
+function HarmLabels({ lane, shapes, area, xOf, yOf, isExplained }: OffsetPlotProps): ReactNode {
+  const { small } = useSceneBox();
+  const mark = lane.marks.find(({ atUs }) => xOf(atUs) > area.x);
+  const jump = shapes.strokes.find(isJump);
+  const within = [area.x, area.x + area.width] as const;
+  if (!isExplained) return null;
+  const lowest = jump && greatest(jump.points, ([, offset]) => -offset)!;
+  return (
+    <>
+      {mark && (
+        <Label
+          x={xOf(mark.atUs) - 8}
+          y={Math.round(yOf(mark.offset)) - 14}
+          anchor="end"
+          within={within}
+          size={small}
+          tone="bad"
+        >
+          {MARK_NAMES[mark.kind]}
+        </Label>
+      )}
+      {jump && lowest && yOf(lowest[1]) + 1.4 * small < area.y + area.height && (
+        <Label
+          x={xOf(lowest[0]) + 9}
+          y={Math.round(yOf(lowest[1]) + 0.9 * small)}
+          within={within}
+          size={small}
+          tone="bad"
+        >
+          {jump.kind === "skip" ? "skipped" : "processed again"}
+        </Label>
+      )}
+    </>
+  );
+}
+
+function plotSentence(name: string, lane: OffsetLaneView): string {
+  const countOf = (kind: string): number => lane.marks.filter((mark) => mark.kind === kind).length;
+  return `Offsets of ${name}: ${[
+    ...endingsOf(lane).map(({ word, offset }) => `${word} ${offset}`),
+    `lag ${lane.lag}`,
+    ...(lane.repeatedCount > 0 ? [`${lane.repeatedCount} processed twice`] : []),
+    ...(lane.skippedCount > 0 ? [`${lane.skippedCount} never processed`] : []),
+    ...(countOf("commitFailed") > 0 ? ["a commit failed"] : []),
+    ...(countOf("poison") > 0 ? ["a poison record was read"] : []),
+  ].join(", ")}`;
+}
