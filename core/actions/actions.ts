@@ -80,6 +80,7 @@ export type Tables = typeof ACTIONS;
  * | `startProducer`, `startConsumer`, `stopClient` | {@link StartProducerAction}, {@link StartConsumerAction}, {@link StopClientAction} |
  * | `setLoad`, `setWork`, `restartClient` | {@link SetLoadAction}, {@link SetWorkAction}, {@link RestartClientAction} |
  * | `rebalance`, `expireMember`, `ageSession` | {@link RebalanceAction}, {@link ExpireMemberAction}, {@link AgeSessionAction} |
+ * | `resetOffsets` | {@link ResetOffsetsAction} |
  * | `startTransactionalProducer`, `startProcessor` | {@link StartTransactionalProducerAction}, {@link StartProcessorAction} |
  * | `beginTransaction`, `commitTransaction`, `abortTransaction` | {@link TransactionAction} |
  * | `produceInTransaction`, `sendOffsetsToTransaction` | {@link ProduceInTransactionAction}, {@link SendOffsetsToTransactionAction} |

@@ -1,7 +1,10 @@
-import { nullable, text } from "../base/field.ts";
+import { nullable, oneOf, text } from "../base/field.ts";
+import { topic } from "../broker/console/commands.ts";
 import type { GroupView, MemberView } from "../broker/groups/groupView.ts";
+import type { OffsetResetSettings } from "../clients/clientSide.ts";
 import type { Process } from "../machines/node/process.ts";
 import type { ActionTable, ActionWorld } from "./action.ts";
+import { mustHaveTopic } from "./clientActions.ts";
 
 /** Actions on consumer groups. The group's coordinator carries them out. */
 
@@ -73,7 +76,31 @@ const rebalance: ActionTable<RebalanceAction> = {
   }),
 };
 
-export const groupActions = { expireMember, rebalance };
+/** Client 1 resets the offsets of a group that has no members, as `kafka-consumer-groups --reset-offsets` does. */
+export interface ResetOffsetsAction extends OffsetResetSettings {
+  readonly kind: "resetOffsets";
+}
+
+const resetOffsets: ActionTable<ResetOffsetsAction> = {
+  fields: { group: groupField, topic, to: oneOf(["earliest", "latest"]) },
+  words: ["group", "topic", "to"],
+  check: ({ group, topic }, world) => {
+    const members = coordinatorsOf(group, world.processes).flatMap(({ view }) =>
+      membersNamed(view, null).map(({ clientId }) => clientId),
+    );
+    if (members.length === 0) return mustHaveTopic(topic, world);
+    return `The offsets of group "${group}" can be reset only while it is empty, but it has ${[...new Set(members)].join(", ")}. Stop its consumers first. A crashed or static member stays until its session expires.`;
+  },
+  take: (action, { clients }) => clients.resetOffsets(action),
+  describe: ({ group, topic, to }) => ({
+    did: `asked to reset group ${group} to the ${to} offsets of ${topic}`,
+    effect: `reset of ${group} to ${to}`,
+    note: "The coordinator accepts the new offsets only while the group has no members.",
+    isMarked: true,
+  }),
+};
+
+export const groupActions = { expireMember, rebalance, resetOffsets };
 
 /** The running brokers that coordinate the group. There are two if a deposed one has not found out yet. */
 export function coordinatorsOf<P extends Process>(

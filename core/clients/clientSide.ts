@@ -42,6 +42,8 @@ export interface ClientSide {
   readonly lastRecord: ProduceOperation | null;
   /** Starts another attempt to send `lastRecord`. See `ProduceOperation.node`. */
   resend(node: number | null): void;
+  /** Has the interactive client move the committed offsets of a group. */
+  resetOffsets(settings: OffsetResetSettings): void;
   startProducer(settings: ProducerSettings): void;
   startConsumer(settings: ConsumerSettings): void;
   startTransactional(settings: TransactionalSettings | ProcessorSettings): void;
@@ -269,6 +271,13 @@ export interface AdminOperation {
 }
 
 export type AdminHooks = Pick<AdminOperation, "onDone" | "findController">;
+
+/** Moves a group's committed offsets to the start or the end of each partition of a topic. */
+export interface OffsetResetSettings {
+  readonly group: string;
+  readonly topic: string;
+  readonly to: "earliest" | "latest";
+}
 
 /** How much a producer sends, and how unevenly. */
 export interface ProducerLoad {

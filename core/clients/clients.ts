@@ -9,6 +9,7 @@ import type {
   ConsumerSettings,
   Guests,
   GuestsWorld,
+  OffsetResetSettings,
   ProcessorSettings,
   ProducerSettings,
   Program,
@@ -78,6 +79,10 @@ class Clients extends Connections implements ClientSide {
 
   resend(node: number | null): void {
     this.#interactive.resend(node);
+  }
+
+  resetOffsets(settings: OffsetResetSettings): void {
+    this.#interactive.resetOffsets(settings);
   }
 
   isRunning(client: number): boolean {

@@ -128,13 +128,15 @@ export interface OperationRecord {
   /** The sequence number of the operation within its run, starting at 1. */
   readonly id: number;
   readonly client: number;
-  readonly kind: "produce" | "consume" | "createTopic" | "repair" | "admin";
+  readonly kind: "produce" | "consume" | "createTopic" | "repair" | "admin" | "resetOffsets";
   readonly startedAtUs: number;
   readonly endedAtUs: number | null;
   /** "gaveUp": no attempt succeeded before its timeout, or its only attempt failed. */
   readonly state: "running" | "done" | "gaveUp";
   /** The record of a "produce" operation. */
   readonly record?: SentRecord;
+  /** The target of a "resetOffsets" operation. */
+  readonly reset?: { readonly group: string; readonly topic: string };
 }
 
 /** A record that a simulated client tried to produce. An `acks` of -1 means "all". */
@@ -245,6 +247,8 @@ export interface CommittedOffset {
   readonly partition: number;
   readonly offset: number;
   readonly atUs: number;
+  /** Set if a `resetOffsets` action committed the offset, which may then be any offset of the log. */
+  readonly isReset?: true;
 }
 
 /** A fetch whose high watermark was below an offset that had already been acknowledged with acks=all. */

@@ -19,7 +19,6 @@ import type {
   RequestOutcome,
   RequestRecord,
   Seek,
-  SentRecord,
   StaleRead,
   TransactionRecord,
   UnacknowledgedRecord,
@@ -105,7 +104,7 @@ export class HistoryLog implements History {
     client: number,
     kind: OperationRecord["kind"],
     nowUs: number,
-    record?: SentRecord,
+    details?: Pick<OperationRecord, "record" | "reset">,
   ): number {
     const id = this.#operations.length + 1;
     this.#operations.push({
@@ -115,7 +114,7 @@ export class HistoryLog implements History {
       startedAtUs: nowUs,
       endedAtUs: null,
       state: "running",
-      ...(record !== undefined && { record }),
+      ...details,
     });
     return id;
   }

@@ -23,11 +23,13 @@ import type {
   ClientOperation,
   ConsumeOperation,
   CreateTopicOperation,
+  OffsetResetSettings,
   ProduceOperation,
 } from "./clientSide.ts";
 import type { RunOptions } from "../machines/options/runOptions.ts";
 import { isInvalidMetadata, MetadataCache } from "./metadataCache.ts";
 import { INIT_PRODUCER_ID, produceRequest } from "./networkClient.ts";
+import { OffsetReset } from "./offsetReset.ts";
 import { readBatches } from "./records.ts";
 import type { NetworkClient } from "./networkClient.ts";
 
@@ -104,7 +106,7 @@ export class InteractiveClient {
     if (invocation.kind === "repair") this.repairing.add(repairedNode(invocation));
     const record = invocation.kind === "produce" ? invocation : undefined;
     const operation: Operation = {
-      id: this.#history.startOperation(this.#client, invocation.kind, nowUs, record),
+      id: this.#history.startOperation(this.#client, invocation.kind, nowUs, record && { record }),
       invocation,
       deadlineUs: nowUs + timeoutUs,
       attempt: 0,
@@ -114,6 +116,11 @@ export class InteractiveClient {
     };
     if (record !== undefined) this.#lastProduce = operation as Operation<ProduceOperation>;
     this.#attempt(operation);
+  }
+
+  resetOffsets(settings: OffsetResetSettings): void {
+    const parts = [this.#options, this.#host, this.#history, this.#network] as const;
+    new OffsetReset(settings, this.#metadata, ...parts).start();
   }
 
   get hasOpenCommand(): boolean {

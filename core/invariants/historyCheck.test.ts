@@ -182,6 +182,20 @@ describe("offset commits", () => {
     ]);
   });
 
+  test("may be replaced by a reset, even before it is acknowledged", () => {
+    const history = new HistoryLog();
+    commit(history, 7, 1);
+    const reset = { group: "g", topic: AT.topic };
+    const operation = history.startOperation(1, "resetOffsets", 10, { reset });
+    found(history, 2, 12);
+    history.commits.push({ client: 1, group: "g", ...AT, offset: 2, atUs: 20, isReset: true });
+    history.endOperation(operation, "done", 20);
+    found(history, 2, 30);
+    expect(checkHistory(history, new Map()).lostCommits).toEqual([]);
+    found(history, 1, 40);
+    expect(checkHistory(history, new Map()).lostCommits).toHaveLength(1);
+  });
+
   test("may move backward after the log was truncated", () => {
     const history = new HistoryLog();
     commit(history, 7, 1);

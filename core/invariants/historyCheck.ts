@@ -257,9 +257,19 @@ function gapsIn({ reads, seeks }: History, logs: Logs): Gap[] {
 
 /**
  * An OffsetFetch must return at least the offset that was committed before it was sent. A group whose
- * consumer was reset to an earlier offset is exempt, because it may have committed that offset.
+ * consumer was reset to an earlier offset is exempt, because it may have committed that offset. So is one whose
+ * offsets were being reset, unless the reset's commit had been acknowledged.
  */
-function lostCommits({ commits, seeks }: History): LostCommit[] {
+function lostCommits({ commits, seeks, operations }: History): LostCommit[] {
+  const resets = operations.filter(({ reset }) => reset !== undefined);
+  const mayBeReset = ({ group, topic, askedAtUs, atUs }: Seek): boolean =>
+    resets.some(
+      ({ reset, state, startedAtUs, endedAtUs }) =>
+        reset!.group === group &&
+        reset!.topic === topic &&
+        startedAtUs <= atUs &&
+        (state !== "done" || askedAtUs <= endedAtUs!),
+    );
   const lost: LostCommit[] = [];
   const latest = new Map<string, CommittedOffset>();
   const rewound = new Set<string>();
@@ -280,7 +290,8 @@ function lostCommits({ commits, seeks }: History): LostCommit[] {
     else if (group !== null) {
       const committed = latest.get(row);
       const isBefore = committed !== undefined && event.seek.offset < committed.offset;
-      if (isBefore && !rewound.has(row)) lost.push({ group, key, committed, found: event.seek });
+      if (isBefore && !rewound.has(row) && !mayBeReset(event.seek))
+        lost.push({ group, key, committed, found: event.seek });
     }
   }
   return lost;

@@ -150,6 +150,7 @@ export type {
   CreateTopicOperation,
   ProduceOperation,
   ProcessorSettings,
+  OffsetResetSettings,
   ProducerLoad,
   ProducerSettings,
   TransactionalSettings,
@@ -181,7 +182,11 @@ export { describeFault, describeHit } from "../clients/requests/faultText.ts";
 export { rejectionsOf } from "../clients/requests/rejections.ts";
 export type { Rejection } from "../clients/requests/rejections.ts";
 export type { Target } from "../clients/requests/targets.ts";
-export type { ExpireMemberAction, RebalanceAction } from "../actions/groupActions.ts";
+export type {
+  ExpireMemberAction,
+  RebalanceAction,
+  ResetOffsetsAction,
+} from "../actions/groupActions.ts";
 export type { RejectClientAction, StartTestAction } from "../actions/reportActions.ts";
 export type { AdvanceTimeAction, AgeSessionAction } from "../actions/timeActions.ts";
 export type { MemberAction } from "../actions/nodeActions.ts";

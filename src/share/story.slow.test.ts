@@ -106,6 +106,7 @@ const WITH_FREE_TEXT = [
   "produceInTransaction",
   "rebalance",
   "rejectClient",
+  "resetOffsets",
   "sendOffsetsToTransaction",
   "startConsumer",
   "startProcessor",

@@ -51,5 +51,13 @@ export type ConsumerFact =
     }
   /** The consumer reads nothing more after this error. OFFSET_OUT_OF_RANGE also means that it had no offset and no reset policy. */
   | { readonly kind: "consumerFailed"; readonly errorCode: ErrorCode }
+  /** A `resetOffsets` action has committed these offsets. This kind and the next come from the interactive client. */
+  | {
+      readonly kind: "offsetsReset";
+      readonly to: "earliest" | "latest";
+      readonly offsets: readonly { readonly partition: number; readonly offset: number }[];
+    }
+  /** `errorCode` is null if the last request got no response. */
+  | { readonly kind: "offsetResetFailed"; readonly errorCode: ErrorCode | null }
   /** The process is running again, `RESTART_US` after a poison record or a `restartClient` action ended it. */
   | { readonly kind: "consumerRestarted"; readonly after: "poison" | "restart" };

@@ -210,6 +210,8 @@ const ANSWERS: Answers = {
   batchesFlushed: explainRecorded,
   segmentStarted: explainRecorded,
   segmentsRemoved: explainRecorded,
+  offsetsReset: explainRecorded,
+  offsetResetFailed: explainRecorded,
   operationEnded: explainRecorded,
   pollDeadlineMissed: explainRecorded,
   commitFailed: explainRecorded,

@@ -136,6 +136,7 @@ const EFFECTS: { readonly [Kind in Action["kind"]]: Effect<ActionOf<Kind>> | nul
   ageSession: null,
   expireMember: null,
   rebalance: null,
+  resetOffsets: null,
 
   // Operations on the cluster.
   addNode: null,

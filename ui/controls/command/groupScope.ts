@@ -94,6 +94,7 @@ const SCOPES: {
   setWork: ["kafka"],
   restartClient: ["kafka"],
   rebalance: ["kafka"],
+  resetOffsets: ["kafka"],
   expireMember: ["kafka"],
   ageSession: ["kafka"],
   moveWallClock: ["kafka"],

@@ -1,7 +1,9 @@
 import type { NodeId } from "../../../base/index.ts";
 import type { EpochReason, RebalanceReason } from "../../../broker/groups/groupEvent.ts";
 import { errorName } from "../../../wire/index.ts";
+import type { ErrorCode } from "../../../wire/index.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
+import { errorReason } from "../errorReason.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 import { count, joined, nodeNoun, partitionNoun, say } from "../richText.ts";
@@ -77,10 +79,31 @@ export function groupEventView(
     case "offsetsCommitted":
       // Like individual records, commits are too frequent to list while a continuous producer is running.
       return event.errorCode === 0 && context.producers.size > 0 ? null : committed(node, event);
+    case "offsetsReset":
+      return draft(
+        2,
+        "ok",
+        say`Group ${event.group!} is reset to the ${event.to} offsets of ${event.topic}.`,
+        say`The coordinator has replicated the new offsets; the group's next consumers start there.`,
+      );
+    case "offsetResetFailed":
+      return draft(
+        2,
+        "warn",
+        say`The reset of group ${event.group!} failed.`,
+        say`${resetFailure(event.errorCode)}`,
+      );
     // `groupsLoaded` already covers `groupsUnloaded`.
     default:
       return null;
   }
+}
+
+function resetFailure(errorCode: ErrorCode | null): string {
+  if (errorCode === null) return "A broker did not respond, so the outcome is unknown.";
+  const name = errorName(errorCode);
+  const reason = name === "UNKNOWN_MEMBER_ID" ? "the group was not empty" : errorReason(name);
+  return `The last error was ${name}: ${reason}.`;
 }
 
 const OFFSETS_MAX = 3;

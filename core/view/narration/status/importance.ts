@@ -115,6 +115,8 @@ export function rankOf(
       return asked.action?.kind === "stopClient" ? "passing" : served;
     case "readProgressed":
       return event.read.state === "confirming" ? "passing" : served;
+    case "offsetsReset":
+    case "offsetResetFailed":
     case "membershipChanged":
     case "damageFound":
     case "snapshotTaken":

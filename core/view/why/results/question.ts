@@ -15,6 +15,9 @@ export function questionOf({ node, event }: CausedEvent): string | null {
       return `Why did group ${event.groupId} start a rebalance?`;
     case "groupEmptied":
       return `Why did group ${event.groupId} become empty?`;
+    case "offsetsReset":
+    case "offsetResetFailed":
+      return `What happened to the offsets of group ${event.group}?`;
     case "groupConverted":
       return `What happened to group ${event.groupId}?`;
     case "transactionChanged":
