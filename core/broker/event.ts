@@ -193,6 +193,11 @@ export type BrokerEvent = RaftContext &
         /** The epoch in which a leader appended the batch. */
         readonly leaderEpoch: LeaderEpoch;
         readonly asLeader: boolean;
+        /** Set if the batch is a transaction's records or its marker. */
+        readonly transaction?: {
+          readonly producerId: number;
+          readonly part: "data" | "commit" | "abort";
+        };
         /** In "raft" mode, the committed entry that held the batch. Its term is the batch's leader epoch. */
         readonly entry?: { readonly index: Index; readonly term: Term };
       }

@@ -40,8 +40,14 @@ const RECORD_BYTES = 150;
 export class HistoryLog implements History {
   /** Receives the frame in which a produce request is sent. */
   onProduceFrame?: (frame: Uint8Array, request: number) => void;
-  /** Receives each run of records that a consumer has processed. */
-  onProcessed?: (run: ProcessedRun) => void;
+  /** Receives each acknowledged record, and the time since its first request was sent. */
+  onAcknowledged?: (record: AcknowledgedRecord, tookUs: number) => void;
+  /** Receives what the consumers do, as it happens. */
+  consumers?: {
+    processed(run: ProcessedRun): void;
+    sought(seek: Seek): void;
+    assigned(change: AssignmentChange): void;
+  };
   readonly #keepsAll: boolean;
   #requests: RequestRecord[] = [];
   #requestCount = 0;
@@ -176,6 +182,11 @@ export class HistoryLog implements History {
 
   acknowledge(record: AcknowledgedRecord): void {
     this.#acknowledged.push(record);
+    const first = this.#requests[record.requests[0]! - (this.#requests[0]?.id ?? 0)];
+    // A transaction's records count as acknowledged only at its commit, long after their responses.
+    const last = this.#requests[record.requests.at(-1)! - (this.#requests[0]?.id ?? 0)];
+    if (first !== undefined && last !== undefined)
+      this.onAcknowledged?.(record, (last.endedAtUs ?? record.atUs) - first.sentAtUs);
     // Check here too, because one request can acknowledge many records.
     if (this.#acknowledged.length >= 2 * OTHERS_KEPT) this.#forget();
     const key = partitionKey(record.topic, record.partition);
@@ -190,7 +201,17 @@ export class HistoryLog implements History {
   process(run: ProcessedRun): void {
     this.#processed.push(run);
     if (this.#processed.length >= 2 * OTHERS_KEPT) this.#forget();
-    this.onProcessed?.(run);
+    this.consumers?.processed(run);
+  }
+
+  seek(seek: Seek): void {
+    this.seeks.push(seek);
+    this.consumers?.sought(seek);
+  }
+
+  assign(change: AssignmentChange): void {
+    this.assignments.push(change);
+    this.consumers?.assigned(change);
   }
 
   acknowledgedCount(client: number, topic: string, partition: number): number {

@@ -11,6 +11,7 @@ import { withRoleLoop } from "../world/worldEvent.ts";
 import { newestMetadata, NO_METADATA } from "./cluster/appliedMetadata.ts";
 import type { AppliedMetadata } from "./cluster/appliedMetadata.ts";
 import { Commands } from "./cluster/commands.ts";
+import { ConsumptionViews } from "./cluster/consumptionViews.ts";
 import type { MemberProcess } from "./cluster/followedGroup.ts";
 import { groupMembers, groupOfEvent, statusOf } from "./cluster/followedGroup.ts";
 import type { Recovered } from "./narration/diskNote.ts";
@@ -105,6 +106,7 @@ export class Projector {
   readonly #recovered = new Map<number, Recovered>();
   readonly #run = new RunFold();
   readonly #outages = new Outages();
+  readonly #consumption = new ConsumptionViews();
   readonly #raft = new RaftFold();
   readonly #truncated = new TruncatedEntries();
   readonly #recent = new RecentEntries();
@@ -143,6 +145,7 @@ export class Projector {
     const { disk, partition, drawn = null, written = null, cutAt = null, overview } = what;
     this.#written = written;
     this.#cutAt = cutAt;
+    this.#consumption.wanted = what.lanes?.split(" ") ?? [];
     this.#isDiskSelected = (name) => name === disk;
     this.#brokers.lookAt(partition, drawn, overview ?? false);
   }
@@ -378,6 +381,7 @@ export class Projector {
       ),
       events: this.#events,
       periods: this.#outages.periods,
+      ...this.#consumption.of(world),
       run: this.#run.view,
       runDetails: this.#run.details,
       ...this.#logSlices(processes, leader, members, context),

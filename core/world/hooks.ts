@@ -86,6 +86,9 @@ export function eventSink(
 ): EventSink | null {
   if (hooks.onEvent === undefined && hooks.causes === undefined) return null;
   history.onProduceFrame = (frame, request) => ledger.sent(frame, request);
+  history.onAcknowledged = (record, tookUs) =>
+    ledger.summaryOf(record)?.acknowledgmentTimes.add(record.atUs, tookUs);
+  history.consumers = ledger.consumption;
   let id = 0;
   return (atUs, node, event) => {
     const one = { id: ++id, atUs, node, event };

@@ -6,6 +6,8 @@ import { partitionKey } from "../metadata/clusterMetadata.ts";
 import type { PartitionKey, PartitionMetadata } from "../metadata/clusterMetadata.ts";
 import { dropOf, holdersOf } from "./appendedBatch.ts";
 import type { Acceptance, AppendedBatch, Drop, Moment } from "./appendedBatch.ts";
+import { Consumption } from "./consumption/consumption.ts";
+import { LogSummary } from "./consumption/logSummary.ts";
 import type { WorldEvent } from "./worldEvent.ts";
 
 type Of<Kind extends BrokerEvent["kind"]> = Extract<BrokerEvent, { kind: Kind }>;
@@ -43,6 +45,7 @@ export interface LedgerLog extends Place {
   readonly writes: Map<RequestId, Write>;
   /** The writes that a Raft leader has proposed and that no node has applied, by index and term. */
   readonly proposals: Map<string, Write>;
+  readonly summary: LogSummary;
 }
 
 /** A range of offsets that a leader had accepted, and that the partition's current `leader` lacks. */
@@ -71,6 +74,7 @@ export class Ledger {
   revision = 0;
   /** The ledger has forgotten the batches and writes up to this event. */
   forgotten: Moment = { id: 0, atUs: -1, node: NO_NODE };
+  readonly consumption = new Consumption((place) => this.summaryOf(place));
   readonly #bytesMax: number;
   /** Oldest first. */
   readonly #logs = new Map<PartitionKey, LedgerLog[]>();
@@ -92,8 +96,26 @@ export class Ledger {
     return this.#olderBytes + this.#newerBytes;
   }
 
+  /** The estimated size of the summaries and of the consumption, which cover the whole run. */
+  get summaryBytes(): number {
+    return this.logs.reduce((sum, log) => sum + log.summary.sizeBytes, this.consumption.sizeBytes);
+  }
+
   get logs(): readonly LedgerLog[] {
     return [...this.#logs.values()].flat();
+  }
+
+  /** The summaries of the partitions that exist. */
+  get summaries(): readonly LogSummary[] {
+    return this.logs.filter(({ deleted }) => deleted === null).map(({ summary }) => summary);
+  }
+
+  /** Without a `topicId`, the partition is the one that exists now. */
+  summaryOf(place: Place & { readonly topicId?: string }): LogSummary | undefined {
+    const { topicId } = place;
+    return this.#logsAt(place).findLast((log) =>
+      topicId === undefined ? log.deleted === null : log.topicId === topicId,
+    )?.summary;
   }
 
   logOf(place: Place & { readonly topicId: string }): LedgerLog | undefined {
@@ -126,7 +148,15 @@ export class Ledger {
   /** Must receive every event of a world from the start. */
   happened(one: WorldEvent): void {
     const { event } = one;
+    this.consumption.happened(one);
     switch (event.kind) {
+      case "highWatermarkAdvanced":
+        if (event.asLeader) this.#logOn(one.node, event)?.summary.committed(one.atUs, event.to);
+        return;
+      case "segmentsCompacted":
+        for (const range of event.removed ?? [])
+          this.#logOn(one.node, event)?.summary.emptied(range);
+        return;
       case "commandApplied":
         return this.#applied(one, event);
       case "requestReceived":
@@ -153,9 +183,13 @@ export class Ledger {
     for (const { topicId, before, after } of changes) {
       const { topic, partition } = after ?? before;
       const log = this.logOf({ topic, partition, topicId });
-      if (log !== undefined && after !== null) log.metadata = after;
-      else if (log !== undefined) log.deleted = { id, atUs, node };
-      else if (after !== null) {
+      if (log !== undefined && after !== null) {
+        log.metadata = after;
+        log.summary.startMoved(atUs, after.logStartOffset ?? 0);
+      } else if (log !== undefined) {
+        log.deleted = { id, atUs, node };
+        log.summary.isDeleted = true;
+      } else if (after !== null) {
         const created = newLog(after, topicId, atUs);
         this.#logs.set(created.key, [...this.#logsAt(after), created]);
         this.#grow({ id, atUs, node }, BATCH_BYTES);
@@ -235,6 +269,7 @@ export class Ledger {
       log.leaderEpoch = leaderEpoch;
       this.#dropFrom(log, one, baseOffset);
       log.kept.push(batch);
+      log.summary.appended(batch, event.transaction);
     }
     return batch;
   }
@@ -267,6 +302,7 @@ export class Ledger {
     for (const batch of returned) {
       dropOf(batch)!.untilId = id;
       log.kept.push(batch);
+      log.summary.appended(batch);
       this.revision++;
     }
     if (!isResumed) this.#reveal(event, log, lost);
@@ -277,6 +313,7 @@ export class Ledger {
     const isPartial = offset < log.forgottenEnd;
     if (isPartial) log.forgottenEnd = offset;
     const lost = log.kept.splice(positionIn(log.kept, offset));
+    if (isPartial || lost.length > 0) log.summary.truncated(by.atUs, offset);
     for (const batch of lost) drop(log, batch, { by, from: by, untilId: Infinity, isPartial });
     this.revision += lost.length;
     return lost;
@@ -335,6 +372,7 @@ const newLog = (metadata: PartitionMetadata, topicId: string, createdAtUs: numbe
   ends: [],
   writes: new Map(),
   proposals: new Map(),
+  summary: new LogSummary(metadata.topic, metadata.partition, createdAtUs),
 });
 
 /** The newest matching batch that starts at an offset. */

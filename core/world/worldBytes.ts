@@ -27,7 +27,8 @@ export function worldBytes(
   history: HistoryLog,
   rules: BrokerRules,
 ): number {
-  let bytes = diskBytes(processes) + history.sizeBytes + rules.sizeBytes + world.ledger.sizeBytes;
+  let bytes = diskBytes(processes) + history.sizeBytes + rules.sizeBytes;
+  bytes += world.ledger.sizeBytes + world.ledger.summaryBytes;
   for (const { payload } of world.flights()) bytes += MESSAGE_BYTES + payloadBytes(payload);
   for (const client of world.clients) {
     if (client.kind === "producer") bytes += client.queuedCount * (client.valueBytes ?? 0);

@@ -39,4 +39,6 @@ export type CleaningEvent =
       readonly recordsAfter: number;
       readonly bytesBefore: number;
       readonly bytesAfter: number;
+      /** The offsets that have lost their records, each range from its first offset up to its end. */
+      readonly removed?: readonly (readonly [from: number, to: number])[];
     };

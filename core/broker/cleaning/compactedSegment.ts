@@ -42,6 +42,8 @@ export class CompactedSegment {
   recordsAfter = 0;
   bytesBefore = 0;
   bytesAfter = 0;
+  /** The offsets of the records that were removed, each range from its first offset up to its end. */
+  readonly removed: [from: number, to: number][] = [];
   /** True if a batch could not be decoded, in which case all of its records were kept. */
   hasUnreadable = false;
   /** True if at least one batch was rewritten. */
@@ -65,6 +67,7 @@ export class CompactedSegment {
     const kept = records.filter((record) => this.#rules.isKept(record, header));
     this.recordsBefore += header.recordCount;
     this.recordsAfter += kept.length;
+    if (kept.length < header.recordCount) this.#noteRemoved(header, kept);
     const isProducerState = this.#rules.isProducerState(header);
     if (kept.length === 0 && !isProducerState && this.#join(header)) return;
     this.#close();
@@ -84,6 +87,16 @@ export class CompactedSegment {
   finish(): readonly Uint8Array[] {
     this.#close();
     return this.#batches;
+  }
+
+  #noteRemoved({ baseOffset, lastOffset }: BatchHeader, kept: readonly BatchRecord[]): void {
+    let from: number = baseOffset;
+    for (const to of [...kept.map(({ offset }) => offset), lastOffset + 1]) {
+      const last = this.removed.at(-1);
+      if (last?.[1] === from) last[1] = to;
+      else if (from < to) this.removed.push([from, to]);
+      from = to + 1;
+    }
   }
 
   /** Extends the previous batch to cover an empty batch's offsets. Returns false if that is not allowed. */

@@ -147,7 +147,7 @@ export class Compactor {
         const { recordsBefore, recordsAfter, bytesBefore, bytesAfter } = segment;
         const counts = { recordsBefore, recordsAfter, bytesBefore, bytesAfter };
         const place = { topic, partition, fromOffset, toOffset };
-        out.event({ kind: "segmentsCompacted", ...place, ...counts });
+        out.event({ kind: "segmentsCompacted", ...place, ...counts, removed: segment.removed });
       },
     });
   }

@@ -10,7 +10,7 @@ import type { Outbox } from "../outbox.ts";
 import { EPOCH_GUARD } from "../replicas/producerStates.ts";
 import type { SequenceCheck } from "../replicas/producerStates.ts";
 import { FIRST_OFFSET } from "../replicas/replicaLog.ts";
-import { storedBatch } from "../replicas/storedBatch.ts";
+import { storedBatch, transactionPart } from "../replicas/storedBatch.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import { decodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
 import type { IncomingCopy } from "./incomingCopy.ts";
@@ -197,7 +197,8 @@ export class PartitionState implements StateMachine {
     const leaderEpoch = asLeaderEpoch(entry.term);
     const bytes = rewriteBatchOffsets(entry.data, baseOffset, leaderEpoch);
     const stamped = { ...header, baseOffset, lastOffset, leaderEpoch };
-    log.append(storedBatch(stamped, bytes, this.#sequenceOf(entry.index)));
+    const batch = storedBatch(stamped, bytes, this.#sequenceOf(entry.index));
+    log.append(batch);
     this.#newBytes += bytes.length;
     if (this.#proposals[0]?.index === entry.index) this.ownRecordCount += header.recordCount;
     this.#decided(entry, ErrorCode.NONE, baseOffset);
@@ -209,6 +210,7 @@ export class PartitionState implements StateMachine {
         kind: "recordsAppended",
         ...place,
         asLeader,
+        ...transactionPart(batch),
         entry: { index: entry.index, term: entry.term },
       });
     }

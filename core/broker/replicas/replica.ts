@@ -9,6 +9,7 @@ import type { LedPartition } from "./ledPartition.ts";
 import { FIRST_OFFSET } from "./replicaLog.ts";
 import { storedBatch } from "./storedBatch.ts";
 import type { ReplicaLog } from "./replicaLog.ts";
+import { transactionPart } from "./storedBatch.ts";
 import type { HeldBatch } from "./storedBatch.ts";
 
 /** For smaller batches, rereading the bytes is no slower than reusing their checksum. */
@@ -59,6 +60,7 @@ export function appendToReplica(
     lastOffset,
     leaderEpoch,
     asLeader,
+    ...transactionPart(batch),
   });
 }
 

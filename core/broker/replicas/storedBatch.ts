@@ -4,6 +4,7 @@ import type { LeaderEpoch, Offset } from "../../base/ids.ts";
 import { readBatchHeader } from "../../wire/index.ts";
 import type { BatchHeader } from "../../wire/index.ts";
 import { isControl, isTransactional, readMarker } from "../../wire/recordBatch.ts";
+import type { BrokerEvent } from "../event.ts";
 import type { SequencedBatch } from "./sequencedBatch.ts";
 
 /** A record batch as a replica stores it: the same bytes that clients and followers receive. */
@@ -60,6 +61,16 @@ export function storedBatch(header: BatchHeader, bytes: Uint8Array, sequence = 0
   const transaction = isControl(header) ? readMarker(bytes) : "data";
   // With a spread, V8 would give each of these objects its own hidden class, which triples its size.
   return transaction === null ? batch : Object.assign(batch, { transaction } as const);
+}
+
+/** A batch's part in a transaction, for the event that reports its append. */
+export function transactionPart({
+  producerId,
+  transaction,
+}: StoredBatch): Pick<Extract<BrokerEvent, { kind: "recordsAppended" }>, "transaction"> {
+  if (transaction === undefined) return {};
+  const part = transaction === "data" ? "data" : transaction.isCommit ? "commit" : "abort";
+  return { transaction: { producerId, part } };
 }
 
 /** Whether compaction has removed records from the batch. */

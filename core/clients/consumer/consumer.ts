@@ -322,7 +322,7 @@ export class Consumer implements Program {
   ): void {
     const { client, group, topic } = this.#settings;
     if (group === null) return;
-    this.#history.assignments.push({
+    this.#history.assign({
       client,
       group,
       topic,

@@ -365,7 +365,7 @@ export class Fetcher {
     const { partition } = position;
     position.offset = to;
     const seek = { offset: to, cause, askedAtUs, atUs: this.#host.nowUs };
-    this.#history.seeks.push({ client, group, topic, partition, ...seek });
+    this.#history.seek({ client, group, topic, partition, ...seek });
   }
 }
 

@@ -178,7 +178,7 @@ export class BrokerViews {
       ...(this.#departures.recent.length > 0 && { departures: this.#departures.recent }),
       transactions: this.#transactions?.of(world, scene.partitions) ?? null,
       ...(external && { external }),
-      clients: this.#clients.of(clients),
+      clients: this.#clients.of(clients, world.ledger),
       requestFaults: requestFaultViews(world.requestFaults ?? [], this.served),
       adminAnswers: this.#lastCommands
         .of(history.requests)

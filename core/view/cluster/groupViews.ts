@@ -15,6 +15,7 @@ import type { WorldEvent } from "../../world/worldEvent.ts";
 import { Memos } from "../memo.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { ProcessSource, WorldSource } from "../source.ts";
+import { pollView } from "./consumptionViews.ts";
 import { clientName, partitionName } from "./eventContext.ts";
 import type { PartitionView } from "../model/partition.ts";
 
@@ -153,7 +154,7 @@ export class Departures {
 export class ClientViews {
   readonly #known = new Memos<number, ClientView>();
 
-  of(clients: WorldSource["clients"]): readonly ClientView[] {
+  of(clients: WorldSource["clients"], ledger?: WorldSource["ledger"]): readonly ClientView[] {
     // The test cluster's own client comes last, because a small stage draws only the first one.
     const isOwn = (client: (typeof clients)[number]): number =>
       Number(client.kind === "guest" && client.clientId === OWN_CLIENT_ID);
@@ -165,12 +166,14 @@ export class ClientViews {
         const { kind, what, state, facts, groupProtocol, isolationLevel } = view;
         const figures = facts.flatMap((fact) => [fact.what, fact.number]);
         const settings = Object.values<unknown>(view.tuning ?? view.load ?? {});
+        const poll = client.kind === "consumer" && ledger ? pollView(client, ledger) : null;
+        const work = poll ? [poll.startedAtUs, poll.doneCount, ...poll.repeats.flat()] : [];
         return [
           this.#known
             .at(view.id)
             .of(
-              [kind, what, state, groupProtocol, isolationLevel, ...settings, ...figures],
-              () => view,
+              [kind, what, state, groupProtocol, isolationLevel, ...settings, ...figures, ...work],
+              () => (poll === null ? view : { ...view, poll }),
             ),
         ];
       });

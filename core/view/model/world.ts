@@ -68,6 +68,13 @@ export interface WorldView extends BrokerPartView {
    * its whole life. Empty unless the world calls `Projector.onStep`.
    */
   readonly periods?: Readonly<Record<string, readonly PeriodView[]>>;
+  /**
+   * For each partition of the user's topics, the slowest acknowledgment of each interval, with its retries: at most 64
+   * over the whole run, oldest first. Absent until a record is acknowledged.
+   */
+  readonly acknowledgmentTimes?: Readonly<
+    Record<string, readonly (readonly [atUs: number, tookUs: number])[]>
+  >;
   readonly requests: readonly RequestView[];
   /** For brokers, the followed group's records and reads, or else the last topic that was requested from a chosen node and the metadata reads since. */
   readonly history?: HistoryView;

@@ -1,0 +1,99 @@
+import { cached } from "../../base/maps.ts";
+import { Lane } from "./lane.ts";
+import type { Harm } from "./lane.ts";
+import { chooseLanes, NO_CHOICE } from "./laneChoice.ts";
+import { Line, PAIR_BYTES } from "./line.ts";
+import type { LogSummary } from "./logSummary.ts";
+import { Trend } from "./trend.ts";
+
+/** The maximum number of repeats, and of skips, whose causes a group keeps. */
+const HARMS_MAX = 200;
+const HARM_BYTES = 300;
+/** Only commits reveal a real program's progress, and Kafka's consumer commits every five seconds. */
+const [WORK_WINDOW_US, COMMIT_WINDOW_US] = [1_500_000, 5_000_000];
+
+/** What one group has processed and committed during the whole run. */
+export class GroupHistory {
+  readonly name: string;
+  /** Includes those of deleted topics, whose harm still counts. */
+  readonly lanes = new Map<LogSummary, Lane>();
+  readonly lagLine = new Line();
+  readonly trend = new Trend();
+  readonly harms: Record<Harm["kind"], Harm[]> = { repeat: [], skip: [] };
+  choice = NO_CHOICE;
+  hasConsumers = false;
+  /** Whether a processor or a real program has been a member. */
+  hasOthers = false;
+  /** Null until the coordinator has assigned a partition. */
+  rebalanceCount: number | null = null;
+  /** The partitions that each member reads, by its name. */
+  readonly members = new Map<string, ReadonlySet<string>>();
+  /** The time at which the group first read each topic. */
+  readonly #sinceUs = new Map<string, number>();
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  get isWorkKnown(): boolean {
+    return this.hasConsumers && !this.hasOthers;
+  }
+
+  /** The lanes of the partitions that exist. */
+  get current(): readonly Lane[] {
+    return [...this.lanes.values()].filter(({ log }) => !log.isDeleted);
+  }
+
+  get sizeBytes(): number {
+    const { repeat, skip } = this.harms;
+    let bytes = this.lagLine.length * PAIR_BYTES + (repeat.length + skip.length) * HARM_BYTES;
+    for (const lane of this.lanes.values()) bytes += lane.sizeBytes;
+    return bytes;
+  }
+
+  laneOf(log: LogSummary, atUs: number): Lane {
+    return cached(this.lanes, log, () => {
+      const lane = new Lane(log, (harm) => this.#harmed(harm));
+      // With "latest", a group misses the first records of a partition that is added later.
+      if (log.createdAtUs > cached(this.#sinceUs, log.topic, () => atUs)) lane.owesAll();
+      for (const [member, keys] of this.members)
+        if (keys.has(log.key)) lane.owners.set(atUs, member);
+      return lane;
+    });
+  }
+
+  /** Notes the partitions that a member reads from now on. */
+  assign(member: string, logs: readonly LogSummary[], atUs: number): void {
+    const before = this.members.get(member);
+    const keys = new Set(logs.map(({ key }) => key));
+    if (keys.size === 0) this.members.delete(member);
+    else this.members.set(member, keys);
+    for (const { log, owners } of this.lanes.values())
+      if (owners.current === member && !keys.has(log.key)) owners.set(atUs, null);
+    for (const log of logs) {
+      const lane = this.laneOf(log, atUs);
+      lane.resetAskedAtUs = null;
+      if (!before?.has(log.key) || lane.owners.current === null) lane.owners.set(atUs, member);
+    }
+  }
+
+  sample(atUs: number): void {
+    const lanes = this.current;
+    const windowUs = this.isWorkKnown ? WORK_WINDOW_US : COMMIT_WINDOW_US;
+    const total = { written: 0, reached: 0, lag: 0 };
+    for (const { progress, trend, lag } of lanes) {
+      trend.add(progress, windowUs);
+      total.written += progress.written;
+      total.reached += progress.reached;
+      total.lag += lag;
+    }
+    this.trend.add(total, windowUs);
+    this.lagLine.moveTo(atUs, total.lag);
+    this.choice = chooseLanes(lanes, this.choice);
+  }
+
+  #harmed(harm: Harm): void {
+    const harms = this.harms[harm.kind];
+    if (harms.push(harm) > HARMS_MAX) harms.shift();
+  }
+}

@@ -1,0 +1,255 @@
+import type { AssignmentChange, ProcessedRun, Seek } from "../../clients/history.ts";
+import { leastIndex, Line, PAIR_BYTES } from "./line.ts";
+import type { Point } from "./line.ts";
+import { offsetOf, recordId } from "./logSummary.ts";
+import type { LogSummary } from "./logSummary.ts";
+import { Owners } from "./owners.ts";
+import { Ranges, sizeOf } from "./ranges.ts";
+import type { Range } from "./ranges.ts";
+import { Strokes } from "./strokes.ts";
+import { Trend } from "./trend.ts";
+import type { Progress } from "./trend.ts";
+
+/** The event that made a group's position differ from its work. */
+export interface Upset {
+  /**
+   * "expired": another member took over while `client` was still reading. "reset": the user moved the committed offset.
+   * "deleted" and "noOffset": `auto.offset.reset` moved the position. "givenUp": the application skipped a poison record.
+   */
+  readonly kind:
+    | Exclude<AssignmentChange["cause"], "started">
+    | "expired"
+    | "reset"
+    | "deleted"
+    | "noOffset"
+    | "givenUp";
+  readonly client: number;
+  readonly atUs: number;
+}
+
+/** The start of a repeat, or a skip. */
+export interface Harm {
+  readonly kind: "repeat" | "skip";
+  readonly log: LogSummary;
+  readonly atUs: number;
+  /** The first record, and for a skip the end. */
+  readonly offsets: Range;
+  /** The member that repeated the record; 0 for a skip. */
+  readonly client: number;
+  /** The group's last commit at that time. */
+  readonly commit: Point | undefined;
+  readonly cause: Upset | null;
+}
+
+export interface Mark {
+  readonly kind: "commitFailed" | "poison";
+  readonly atUs: number;
+  readonly offset: number;
+}
+
+/** A member that may still process records of the partition. */
+interface Reader {
+  /** The offset after its last finished record. */
+  next: number;
+  /** A reset of its position, which takes effect once it has finished its poll. */
+  jump: { readonly offsets: Range; readonly cause: Upset } | null;
+  hasLeft: boolean;
+}
+
+export const MARKS_MAX = 32;
+const LANE_BYTES = 3_000;
+
+/** What one group has done with one partition. The sets hold record ids. */
+export class Lane {
+  readonly log: LogSummary;
+  readonly processed = new Ranges();
+  readonly repeated = new Ranges();
+  readonly skipped = new Ranges();
+  /** Whether any record was processed three times. */
+  hasThird = false;
+  readonly strokes = new Strokes();
+  readonly commits = new Line();
+  readonly owners = new Owners();
+  readonly trend = new Trend();
+  /** Replaced by every change. */
+  marks: readonly Mark[] = [];
+  /** Set from the user's request until its commit. */
+  resetAskedAtUs: number | null = null;
+  readonly #report: (harm: Harm) => void;
+  readonly #readers = new Map<number, Reader>();
+  /** The offset at which the group started. */
+  #origin: number | null = null;
+  /** The last commit or seek, which is where a new reader would start. */
+  #resumesAt = 0;
+  /** Each record between the origin and this offset is either processed or skipped. */
+  #passed: number | null = null;
+  #furthest = 0;
+  #upset: Upset | null = null;
+
+  constructor(log: LogSummary, report: (harm: Harm) => void) {
+    this.log = log;
+    this.#report = report;
+  }
+
+  /** Until the first commit, the offset at which the group started. */
+  get committed(): number | null {
+    return this.commits.last?.[1] ?? this.#origin;
+  }
+
+  get lag(): number {
+    return Math.max(0, this.log.highWatermark - (this.committed ?? Infinity));
+  }
+
+  get progress(): Progress {
+    const written = this.log.highWatermark;
+    const reached = this.#passed === null ? written : Math.max(this.#furthest, this.#passed);
+    return { written, reached: Math.min(written, reached) };
+  }
+
+  get sizeBytes(): number {
+    const sets = [this.processed, this.repeated, this.skipped];
+    const lists = [this.commits, this.marks, this.owners.spans, ...sets.map(({ all }) => all)];
+    const count = lists.reduce((sum, { length }) => sum + length, this.strokes.pointCount);
+    return LANE_BYTES + count * PAIR_BYTES;
+  }
+
+  /** Makes the records from the first offset on the group's business, wherever it starts to read. */
+  owesAll(): void {
+    this.#passed ??= 0;
+  }
+
+  commit(atUs: number, offset: number): void {
+    if (this.resetAskedAtUs !== null) {
+      this.#upset = { kind: "reset", client: 0, atUs: this.resetAskedAtUs };
+      this.resetAskedAtUs = null;
+      this.#furthest = offset;
+    }
+    if (offset !== this.commits.last?.[1]) this.commits.add([atUs, offset]);
+    this.#resumesAt = offset;
+    this.#settle(atUs);
+  }
+
+  seek({ client, offset, cause, atUs }: Seek): void {
+    const known = this.#readers.get(client);
+    if (known !== undefined && cause !== "committed" && cause !== "start") {
+      // A reset forward is reported next, with the end of the member's poll.
+      known.next = Math.min(known.next, offset);
+    } else {
+      for (const [other, { hasLeft }] of this.#readers)
+        if (other !== client && !hasLeft) this.#upset = { kind: "expired", client: other, atUs };
+      this.#readers.set(client, { next: offset, jump: null, hasLeft: false });
+      if (cause !== "committed" && this.#passed !== null && offset > this.#passed)
+        this.#upset = {
+          kind: offset === this.log.startOffset ? "deleted" : "noOffset",
+          client,
+          atUs,
+        };
+    }
+    if (cause === "truncated") this.#furthest = offset;
+    this.#origin ??= offset;
+    this.#resumesAt = offset;
+    this.#settle(atUs);
+  }
+
+  /** Notes that a member's position was out of range, and has been reset. */
+  jump(client: number, atUs: number, [from, to]: Range): void {
+    const reader = this.#readers.get(client);
+    if (reader === undefined || to <= from) return;
+    const offsets: Range = [reader.jump?.offsets[0] ?? from, to];
+    reader.jump = { offsets, cause: { kind: "deleted", client, atUs } };
+    this.#advance(reader, reader.next, atUs);
+  }
+
+  /** Notes that a member has lost the partition. One that has "left" still works on its last poll. */
+  release({ client, cause, atUs }: AssignmentChange): void {
+    const reader = this.#readers.get(client);
+    if (reader === undefined || cause === "started") return;
+    // Its rejoining is only the sequel to a missed deadline.
+    const isSequel = cause === "rebalanced" && (reader.hasLeft || this.#readers.size > 1);
+    const isClean = cause !== "left" && cause !== "crashed" && reader.next === this.committed;
+    if (!isSequel && !isClean) this.#upset = { kind: cause, client, atUs };
+    if (cause === "left") reader.hasLeft = true;
+    else this.#readers.delete(client);
+    this.#settle(atUs);
+  }
+
+  process(run: ProcessedRun): void {
+    const { client, fromOffset, firstOffset, atUs } = run;
+    const end = firstOffset + run.values.length;
+    const ids: Range = [recordId(run.leaderEpoch, firstOffset), recordId(run.leaderEpoch, end)];
+    if (fromOffset < firstOffset) this.log.emptied([fromOffset, firstOffset]);
+    if (run.poison === "skip") this.#skip([ids], atUs, { kind: "givenUp", client, atUs });
+    else if (end === firstOffset) this.strokes.passed(atUs, [fromOffset, end]);
+    else this.#work(run, ids);
+    this.#furthest = Math.max(this.#furthest, end);
+    const reader = this.#readers.get(client);
+    if (reader !== undefined) this.#advance(reader, end, atUs);
+  }
+
+  mark(mark: Mark): void {
+    const marks = [...this.marks, mark];
+    const alike = marks.filter(({ kind }) => kind === mark.kind);
+    const spanUs = (at: number): number => alike[at + 1]!.atUs - alike[at - 1]!.atUs;
+    const dropped = alike.length > MARKS_MAX && alike[leastIndex(1, alike.length - 1, spanUs)];
+    this.marks = marks.filter((one) => one !== dropped);
+  }
+
+  #work({ client, fromOffset, startedAtUs, atUs }: ProcessedRun, ids: Range): void {
+    const known = this.processed.within(ids);
+    const pieces = [...known, ...this.processed.outside(ids)].sort((a, b) => a[0] - b[0]);
+    let from = fromOffset;
+    for (const piece of pieces) {
+      const kind = known.includes(piece) ? "repeat" : "first";
+      const offsets: Range = [offsetOf(piece[0]), offsetOf(piece[1])];
+      const isNew = this.strokes.worked(kind, client, [startedAtUs, from], [atUs, offsets[1]]);
+      [, from] = offsets;
+      if (kind === "first") continue;
+      this.hasThird ||= this.repeated.within(piece).length > 0;
+      this.repeated.add(piece);
+      if (isNew) this.#harm(kind, atUs, offsets, client, this.#upset);
+    }
+    this.processed.add(ids);
+    this.skipped.delete(ids);
+  }
+
+  #advance(reader: Reader, next: number, atUs: number): void {
+    const { jump } = reader;
+    reader.next = next;
+    if (jump !== null && next >= jump.offsets[0]) {
+      reader.next = Math.max(next, jump.offsets[1]);
+      reader.jump = null;
+      this.#upset = jump.cause;
+    }
+    this.#settle(atUs);
+  }
+
+  /** The records that neither a reader nor its successor will come back to are skipped. */
+  #settle(atUs: number): void {
+    let floor = this.#resumesAt;
+    for (const { next } of this.#readers.values()) floor = Math.min(floor, next);
+    const passed = this.#passed ?? floor;
+    this.#passed = floor;
+    if (floor > passed) this.#skip(this.log.recordsIn([passed, floor]), atUs, this.#upset);
+  }
+
+  #skip(records: readonly Range[], atUs: number, cause: Upset | null): void {
+    const missed = records
+      .flatMap((ids) => this.processed.outside(ids))
+      .flatMap((ids) => this.skipped.outside(ids));
+    if (sizeOf(missed) === 0) return;
+    for (const ids of missed) this.skipped.add(ids);
+    const offsets: Range = [offsetOf(missed[0]![0]), offsetOf(missed.at(-1)![1])];
+    this.strokes.skipped(atUs, offsets);
+    this.#harm("skip", atUs, offsets, 0, cause);
+  }
+
+  #harm(
+    kind: Harm["kind"],
+    atUs: number,
+    offsets: Range,
+    client: number,
+    cause: Upset | null,
+  ): void {
+    this.#report({ kind, log: this.log, atUs, offsets, client, commit: this.commits.last, cause });
+  }
+}
