@@ -32,6 +32,8 @@ export interface ClientSide {
   readonly repairing: ReadonlySet<number>;
   /** Null in a run without `advertisedAddresses`. */
   readonly guests: Guests | null;
+  /** The longest session timeout or poll interval that any consumer has had. */
+  readonly longestMemberTimeoutMs: number;
   /** Whether `client` is a running producer or consumer. */
   isRunning(client: number): boolean;
   /** Starts an operation on the interactive client, which retries it until it succeeds or times out. */

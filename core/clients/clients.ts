@@ -18,7 +18,7 @@ import type {
 } from "./clientSide.ts";
 import { Connections } from "./connections.ts";
 import { Consumer } from "./consumer/consumer.ts";
-import { RESTART_US } from "./consumer/tuning.ts";
+import { RESTART_US, tuningOf } from "./consumer/tuning.ts";
 import { ExternalClients } from "./externalClients.ts";
 import { InteractiveClient } from "./interactiveClient.ts";
 import { Producer } from "./producer.ts";
@@ -43,6 +43,7 @@ class Clients extends Connections implements ClientSide {
   readonly invoke: InteractiveClient["invoke"];
   readonly #interactive: InteractiveClient;
   readonly repairing: ReadonlySet<number>;
+  longestMemberTimeoutMs = 0;
   readonly #world: ClientWorld;
   readonly #settings = new Map<number, Settings>();
   /** For each client that was asked to stop, whether it starts again afterwards. */
@@ -150,6 +151,14 @@ class Clients extends Connections implements ClientSide {
         ? new Producer(settings, this.#nextNumbers.get(client) ?? 1, ...parts)
         : new Consumer(settings, null, ...parts);
     program.onOver = (isPoisoned = false) => this.#ended(client, program, isPoisoned);
+    if (!("acks" in settings)) {
+      const { sessionTimeoutMs, maxPollIntervalMs } = tuningOf(settings, this.#world.options);
+      this.longestMemberTimeoutMs = Math.max(
+        this.longestMemberTimeoutMs,
+        sessionTimeoutMs,
+        maxPollIntervalMs,
+      );
+    }
     this.#restarts.delete(client);
     this.#settings.set(client, settings);
     this.#programs.set(client, program);

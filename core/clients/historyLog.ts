@@ -64,6 +64,8 @@ export class HistoryLog implements History {
   readonly commits: CommittedOffset[] = [];
   readonly staleReads: StaleRead[] = [];
   readonly transactions: TransactionRecord[] = [];
+  /** The consumers that have ever been set to commit before their work, and so may skip records. */
+  readonly earlyCommitters = new Set<number>();
 
   /**
    * `checkHistory` requires `keepsAll`, but keeping everything would exhaust the memory of a page that runs

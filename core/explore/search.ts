@@ -26,6 +26,7 @@ export type ProfileName =
   | "observers"
   | "minIsr"
   | "backups"
+  | "consumers"
   | "defaults";
 
 /** The profile and seed to explore. The same search plays the same runs in the same order. */

@@ -22,6 +22,7 @@ import type {
   ProduceResponse,
 } from "../wire/index.ts";
 import type { TransactionRecord } from "../clients/history.ts";
+import type { HistoryLog } from "../clients/historyLog.ts";
 import { AcknowledgedKept } from "./partition/acknowledgedKept.ts";
 import type { BrokerProbe, GroupProbe, MachineProbe, ReplicaProbe } from "./brokerProbe.ts";
 import type { Breach, Rule, RuleFilter, Waiver } from "./checker.ts";
@@ -89,6 +90,7 @@ export class BrokerRules {
   #offsets: OffsetRules | null = null;
   readonly #deleted = new Set<PartitionKey>();
   sentTransactions: readonly TransactionRecord[] = [];
+  earlyCommitters: ReadonlySet<number> = new Set();
   haltsAtAnomaly = false;
   readonly #live = new Map<NodeId, LiveBroker>();
   #metadata: ClusterMetadata = EMPTY_METADATA;
@@ -101,6 +103,17 @@ export class BrokerRules {
   readonly clocks: WallClocks = new WallClocks();
   /** An audit's further check of a replica that a step has changed. */
   replicaChanged: (replica: ReplicaWatch) => Breach | null = () => null;
+
+  /** Follows what the simulated clients do. */
+  watch(history: HistoryLog): void {
+    this.sentTransactions = history.transactions;
+    this.earlyCommitters = history.earlyCommitters;
+    const { onProcessed } = history;
+    history.onProcessed = (run) => {
+      onProcessed?.(run);
+      this.#offsets?.processed.processed(run);
+    };
+  }
 
   /** The records lost in unclean elections so far, oldest first. */
   get losses(): readonly Loss[] {

@@ -180,7 +180,7 @@ export const COORDINATORS_MATCH_LOGS = safety(
 export const OFFSETS_KEPT = safety(
   "offsets-kept",
   "Committed offsets are kept",
-  "A group resumes from the offset that it last committed, and commits only what it has read.",
+  "A group resumes from the offset that it last committed, and commits only what it has read. A consumer that commits after its work skips no stored record, unless it was reset.",
 );
 export const GROUP_PROTOCOL = safety(
   "group-protocol",

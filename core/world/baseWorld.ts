@@ -116,7 +116,7 @@ export class BaseWorld {
     this.ledger = hooks.ledger ?? new Ledger();
     this.#sink = eventSink(hooks, this.ledger, this.#history);
     const brokerRules = this.#brokerRules;
-    brokerRules.sentTransactions = this.#history.transactions;
+    brokerRules.watch(this.#history);
     brokerRules.haltsAtAnomaly = hooks.haltsAtAnomaly ?? false;
     const checksSteps = wantsStepChecks(run.options, extensions !== null);
     this.#checkers = new Checkers(brokerRules, run.options, checksSteps ? extensions : null);

@@ -65,6 +65,7 @@ export class Consumer implements Program {
     this.#sink = sink;
     this.#metadata = metadata;
     metadata.want([topic]);
+    if (tuning.commit === "before") history.earlyCommitters.add(settings.client);
     const listener: MemberListener & FetchListener = {
       isPolling: () => this.#work === null,
       assigned: (partitions) => this.#assigned(partitions),

@@ -2,7 +2,6 @@ import type { Evidence } from "../checker.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { readBatchHeader, splitBatches } from "../../wire/index.ts";
-import type { RequestOf } from "../../wire/index.ts";
 import type { PartitionHistory } from "../partition/partitionHistory.ts";
 import type { Commit } from "./sentOffsets.ts";
 
@@ -12,8 +11,6 @@ export interface Partitions {
   /** Whether a partition with this name has ever been deleted. */
   wasDeleted(key: PartitionKey): boolean;
 }
-
-const LATEST = -1;
 
 /** Checks the commits of simulated consumers against the records that brokers have sent them. */
 export class ConsumedOffsets {
@@ -29,19 +26,11 @@ export class ConsumedOffsets {
     const split = splitBatches(records);
     const last = split.ok ? split.batches.at(-1) : undefined;
     const end = ((last && readBatchHeader(last))?.lastOffset ?? -1) + 1;
-    this.#reached(client, key, end);
+    this.reached(client, key, end);
   }
 
-  /** A consumer that resets its position to the latest offset may commit that without reading. */
-  listed(client: number, { partitions }: RequestOf<"listOffsets">): void {
-    for (const { topic, partition, timestampMs } of partitions) {
-      const key = partitionKey(topic, partition);
-      const last = this.#partitions.historyOf(key)?.committed.at(-1);
-      if (timestampMs === LATEST && last) this.#reached(client, key, last.lastOffset + 1);
-    }
-  }
-
-  #reached(client: number, key: PartitionKey, end: number): void {
+  /** The client has received the records before `end`, or has been reset to it. */
+  reached(client: number, key: PartitionKey, end: number): void {
     this.#ends.set(`${client} ${key}`, Math.max(end, this.#ends.get(`${client} ${key}`) ?? 0));
   }
 

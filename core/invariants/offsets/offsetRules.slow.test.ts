@@ -8,6 +8,7 @@ import { decodeResponse, encodeRequest, ErrorCode } from "../../wire/index.ts";
 import type { ClientRequest } from "../../wire/index.ts";
 import type { ActionBody } from "../../actions/actions.ts";
 import { NetworkClient } from "../../clients/networkClient.ts";
+import { Work } from "../../clients/consumer/work.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../machines/options/runOptions.ts";
 import { AuditedWorld } from "../../../verify/audits/auditedWorld.ts";
 import { COORDINATORS_MATCH_LOGS, OFFSETS_KEPT } from "../rules.ts";
@@ -241,4 +242,16 @@ test.each([
   const fault = { api: "Fetch", error: "OFFSET_NOT_AVAILABLE", times: 100 } as const;
   cluster.play(3, { kind: "injectFault", effect: "error", ...fault }, PRODUCE, CONSUME);
   expect(cluster.problem).toMatch(text);
+});
+
+test.each([
+  ["after", "c3 committed offset 2 of orders-0 for group g, but no member has processed offset 0."],
+  ["auto", "c3 committed offset 2 of orders-0 for group g, but no member has processed offset 0."],
+  ["before", null],
+] as const)("a consumer that commits %s must not drop a poll's records", (commit, text) => {
+  const cluster = new Cluster();
+  vi.spyOn(Work.prototype, "run").mockImplementation((then) => then());
+  cluster.play(1, PRODUCE, PRODUCE);
+  cluster.play(3, { ...CONSUME, commit });
+  expect(cluster.problem).toBe(text);
 });

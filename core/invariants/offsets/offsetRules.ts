@@ -18,6 +18,7 @@ import { ConsumedOffsets } from "./consumedOffsets.ts";
 import type { Partitions } from "./consumedOffsets.ts";
 import { LoggedOffsets, unreplicatedOffsets } from "./loggedOffsets.ts";
 import type { LoggedOffset, OffsetHistory, OffsetRecord } from "./loggedOffsets.ts";
+import { ProcessedOffsets } from "./processedOffsets.ts";
 import { SentOffsets } from "./sentOffsets.ts";
 import type { Commit, Deletion } from "./sentOffsets.ts";
 
@@ -27,6 +28,8 @@ interface Cluster extends Partitions {
   readonly appliedIndex: Index;
   /** False after an unclean election, which may lose commits or the records that they refer to. */
   readonly isClean: boolean;
+  /** The consumers that have ever been set to commit before their work. */
+  readonly earlyCommitters: ReadonlySet<number>;
 }
 
 /** The state of the cluster when a request reached a broker. */
@@ -42,6 +45,8 @@ interface Arrival {
 }
 
 const NO_OFFSET = -1;
+/** The timestamp with which ListOffsets asks for the end of a log. */
+const LATEST = -1;
 const NOT_COMMITTED = { committedOffset: NO_OFFSET, committedLeaderEpoch: -1, metadata: "" };
 
 /**
@@ -49,6 +54,7 @@ const NOT_COMMITTED = { committedOffset: NO_OFFSET, committedLeaderEpoch: -1, me
  * nothing from a group coordinator.
  */
 export class OffsetRules {
+  readonly processed: ProcessedOffsets;
   readonly #cluster: Cluster;
   readonly #clocks: WallClocks;
   readonly #sent = new SentOffsets();
@@ -65,6 +71,7 @@ export class OffsetRules {
     this.#cluster = cluster;
     this.#clocks = clocks;
     this.#consumed = new ConsumedOffsets(cluster);
+    this.processed = new ProcessedOffsets(cluster);
     this.#watchPartitions();
   }
 
@@ -78,10 +85,7 @@ export class OffsetRules {
     const { metadata, appliedIndex, isClean } = this.#cluster;
     if (request.api === "deleteGroups" || request.api === "offsetDelete")
       this.#sent.deleting(request, isPending, this.#clocks.nowMs);
-    if (request.api === "listOffsets" && !isPending) {
-      const asker = this.#arrivals.get(request)?.client ?? Infinity;
-      if (asker <= CLIENTS_MAX) this.#consumed.listed(asker, request);
-    }
+    if (request.api === "listOffsets" && !isPending) this.#listed(request);
     if (!isPending) return null;
     const isBehind = broker.appliedIndex < appliedIndex;
     const { batchCount } = this.#logged;
@@ -94,7 +98,27 @@ export class OffsetRules {
     this.#sent.committing(request, metadata, this.#clocks.nowMs);
     // An external client, or a producer without a consumer, may commit any offset.
     const isConsumer = client <= CLIENTS_MAX && Boolean(request.memberId);
-    return isConsumer && isClean ? breachOf(this.#consumed.commitProblem(client, request)) : null;
+    if (!isClean) return null;
+    const isAfterWork =
+      isConsumer && request.api === "offsetCommit" && !this.#cluster.earlyCommitters.has(client);
+    return breachOf(
+      (isConsumer ? this.#consumed.commitProblem(client, request) : null) ??
+        this.processed.commitProblem(client, request, isAfterWork),
+    );
+  }
+
+  /** A consumer that is reset to the latest offset may commit that without reading. */
+  #listed(request: RequestOf<"listOffsets">): void {
+    const client = this.#arrivals.get(request)?.client ?? Infinity;
+    for (const { topic, partition, timestampMs } of client <= CLIENTS_MAX
+      ? request.partitions
+      : []) {
+      const history = this.#cluster.historyOf(partitionKey(topic, partition));
+      if (history === undefined || timestampMs !== LATEST) continue;
+      const end = (history.committed.at(-1)?.lastOffset ?? -1) + 1;
+      this.#consumed.reached(client, history.key, end);
+      this.processed.reset(client, history, end);
+    }
   }
 
   /** Called when a broker returns records of this partition. */

@@ -70,6 +70,16 @@ export class PartitionHistory {
     return this.#uncleanEpoch === -1;
   }
 
+  /** The first offset in this range that no consumer can have missed, even with read_committed. */
+  firstVisible(from: number, end: number): number | null {
+    if (this.wasCompacted) return null;
+    for (let offset = Math.max(from, this.deletableTo); offset < end; offset++) {
+      const { transaction, marker } = this.#committed[this.positionFrom(offset)] ?? {};
+      if (marker === undefined && transaction?.outcome !== "aborted") return offset;
+    }
+    return null;
+  }
+
   /** Adopts newer metadata, and records an unclean election if the topic may have allowed one. */
   adopt(metadata: PartitionMetadata, allowsUnclean: boolean): void {
     const before = this.#metadata;

@@ -30,6 +30,9 @@ const REQUESTS: ReadonlySet<string> = new Set([
   "startProducer",
   "startConsumer",
   "stopClient",
+  "restartClient",
+  "setWork",
+  "setLoad",
   "createTopic",
   "health",
 ]);

@@ -376,9 +376,12 @@ function waitingClients({ options, clients }: ActionWorld): PendingGoal[] {
   if (clientRequestTimeoutUs < replicationTimeoutUs(options)) return [];
   return clients.probes.flatMap((probe): PendingGoal | [] => {
     if (probe.kind === "consumer" && probe.group !== null && probe.state !== "failed") {
-      if (probe.state === "stable" || probe.state === "stopping") return [];
-      // A rebalance waits for members that have crashed.
-      const rebalanceUs = (groupSessionTimeoutMs + groupInitialRebalanceDelayMs) * 1_000;
+      if (probe.state !== "finding" && probe.state !== "joining") return [];
+      // A rebalance waits for members that have crashed, and for those that work on a long poll.
+      const rebalanceUs =
+        (Math.max(groupSessionTimeoutMs, clients.longestMemberTimeoutMs) +
+          groupInitialRebalanceDelayMs) *
+        1_000;
       const text = `c${probe.client} has had no assignment from the group "${probe.group}"`;
       return { rule: READS_SERVED, text, graceUs: clientRequestTimeoutUs + rebalanceUs };
     }

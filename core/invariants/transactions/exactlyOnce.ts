@@ -31,7 +31,7 @@ export class ExactlyOnce {
         if (source === undefined) continue;
         const expected = this.#processedTo.get(source) ?? 0;
         this.#processedTo.set(source, offset + 1);
-        const skipped = firstVisible(source, expected, offset);
+        const skipped = source.firstVisible(expected, offset);
         if (offset >= expected && skipped === null) continue;
         const position = batch.batch.baseOffset + at;
         const output = `Offset ${position} of ${this.#key} is the output for offset ${offset} of ${key}`;
@@ -41,14 +41,4 @@ export class ExactlyOnce {
     }
     return problem;
   }
-}
-
-/** The first offset in this range that a read_committed consumer cannot have missed. */
-function firstVisible(history: PartitionHistory, from: number, end: number): number | null {
-  if (history.wasCompacted) return null;
-  for (let offset = Math.max(from, history.deletableTo); offset < end; offset++) {
-    const { transaction, marker } = history.committed[history.positionFrom(offset)] ?? {};
-    if (marker === undefined && transaction?.outcome !== "aborted") return offset;
-  }
-  return null;
 }

@@ -6,6 +6,7 @@ import { diskRound } from "../../../core/explore/profiles/disk.ts";
 import { profileOf } from "../../../core/explore/profiles/profiles.ts";
 import { audited } from "./audited.ts";
 import { BACKUPS } from "./backups.ts";
+import { CONSUMERS } from "./consumers.ts";
 import { CONTROLLER } from "./controller.ts";
 import { COORDINATORS } from "./coordinators.ts";
 import { DEFAULTS } from "./defaults.ts";
@@ -40,6 +41,7 @@ const PROFILES = {
   observers: audited(OBSERVERS),
   minIsr: audited(MIN_ISR),
   backups: audited(BACKUPS),
+  consumers: audited(CONSUMERS),
   defaults: audited(DEFAULTS),
 };
 
