@@ -42,12 +42,10 @@ export class HistoryLog implements History {
   onProduceFrame?: (frame: Uint8Array, request: number) => void;
   /** Receives each acknowledged record, and the time since its first request was sent. */
   onAcknowledged?: (record: AcknowledgedRecord, tookUs: number) => void;
-  /** Receives what the consumers do, as it happens. */
-  consumers?: {
-    processed(run: ProcessedRun): void;
-    sought(seek: Seek): void;
-    assigned(change: AssignmentChange): void;
-  };
+  /** Receives each run of records that a consumer has processed. */
+  onProcessed?: (run: ProcessedRun) => void;
+  onSeek?: (seek: Seek) => void;
+  onAssigned?: (change: AssignmentChange) => void;
   readonly #keepsAll: boolean;
   #requests: RequestRecord[] = [];
   #requestCount = 0;
@@ -203,17 +201,17 @@ export class HistoryLog implements History {
   process(run: ProcessedRun): void {
     this.#processed.push(run);
     if (this.#processed.length >= 2 * OTHERS_KEPT) this.#forget();
-    this.consumers?.processed(run);
+    this.onProcessed?.(run);
   }
 
   seek(seek: Seek): void {
     this.seeks.push(seek);
-    this.consumers?.sought(seek);
+    this.onSeek?.(seek);
   }
 
   assign(change: AssignmentChange): void {
     this.assignments.push(change);
-    this.consumers?.assigned(change);
+    this.onAssigned?.(change);
   }
 
   acknowledgedCount(client: number, topic: string, partition: number): number {
