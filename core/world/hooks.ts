@@ -88,7 +88,9 @@ export function eventSink(
   history.onProduceFrame = (frame, request) => ledger.sent(frame, request);
   history.onAcknowledged = (record, tookUs) =>
     ledger.summaryOf(record)?.acknowledgmentTimes.add(record.atUs, tookUs);
-  history.consumers = ledger.consumption;
+  history.onProcessed = (run) => ledger.consumption.processed(run);
+  history.onSeek = (seek) => ledger.consumption.sought(seek);
+  history.onAssigned = (change) => ledger.consumption.assigned(change);
   let id = 0;
   return (atUs, node, event) => {
     const one = { id: ++id, atUs, node, event };
