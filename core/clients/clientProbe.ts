@@ -56,6 +56,8 @@ export interface ConsumerProbe {
   readonly tuning?: Required<ConsumerTuning>;
   /** Set from a poll that returned records until the next poll, if the records take time. */
   readonly poll?: PollProbe;
+  /** Set if the member has learned of a rebalance, in which it takes part at its next poll. */
+  readonly isRebalanceDue?: true;
   /** The fatal error, such as INVALID_SESSION_TIMEOUT. */
   readonly errorCode?: ErrorCode;
   readonly memberId: string;

@@ -274,6 +274,8 @@ export class Projector {
       ...slices,
       heartbeatUs: heartbeatTicks * tickUs,
       silenceTimeoutUs: clientRequestTimeoutUs,
+      consumerGroups:
+        context.followed === null ? [...world.ledger.consumption.groups.values()] : [],
       configurationOf: (node: number) => context.configurationOf(node),
     };
     const wait = this.#isFactual ? null : waitView(world, state, this.#metadata.metadata);

@@ -325,6 +325,13 @@ const CONTROL_EVENTS: ReadonlySet<EventKind> = new Set<EventKind>([
   "isrChanged",
   "eligibleChanged",
   "replicaTruncated",
+  "recordsExpired",
+  "logStartMoved",
+  "pollDeadlineMissed",
+  "commitFailed",
+  "poisonRead",
+  "positionReset",
+  "consumerFailed",
 ]);
 
 const FAULT_EVENTS: ReadonlySet<EventKind> = new Set<EventKind>([

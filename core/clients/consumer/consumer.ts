@@ -120,6 +120,7 @@ export class Consumer implements Program {
       memberId: this.#member?.memberId ?? "",
       generation: this.#member?.generation ?? -1,
       ...(this.#member?.heartbeat && { heartbeat: this.#member.heartbeat }),
+      ...(this.#member?.isRebalanceDue && { isRebalanceDue: true }),
       assigned: positions.map(({ partition, offset: position }) => ({ partition, position })),
       readCount: this.#fetcher.readCount,
       ...(groupProtocol && { groupProtocol }),

@@ -96,6 +96,10 @@ export class GroupMember {
     return this.#state;
   }
 
+  get isRebalanceDue(): boolean {
+    return this.#isRejoinDue;
+  }
+
   get memberId(): string {
     return this.#memberId;
   }

@@ -54,6 +54,10 @@ export class IncrementalMember implements Member {
     return this.#coordinator === null ? "finding" : "joining";
   }
 
+  get isRebalanceDue(): boolean {
+    return this.#target !== null;
+  }
+
   /** The member epoch, or -1 outside the group. */
   get generation(): number {
     return this.#epoch === JOINING ? -1 : this.#epoch;

@@ -2,9 +2,7 @@ import { cached } from "../../base/maps.ts";
 import type { ConsumerProbe } from "../../clients/clientProbe.ts";
 import type { GroupHistory } from "../../world/consumption/groupHistory.ts";
 import type { Lane } from "../../world/consumption/lane.ts";
-import { offsetOf } from "../../world/consumption/logSummary.ts";
 import { Ranges } from "../../world/consumption/ranges.ts";
-import type { Range } from "../../world/consumption/ranges.ts";
 import type { Stroke } from "../../world/consumption/strokes.ts";
 import type {
   ConsumptionView,
@@ -43,7 +41,6 @@ export class ConsumptionViews {
 
   #groupView(group: GroupHistory, nowUs: number): ConsumptionView {
     const { current, isWorkKnown } = group;
-    const counted = isWorkKnown ? [...group.lanes.values()] : [];
     const { worst, typical, similar } = group.choice;
     // The choice is made at intervals, and may not know the newest partitions yet.
     const chosen = typical === null ? current.slice(0, 3) : [...worst, typical];
@@ -55,10 +52,10 @@ export class ConsumptionViews {
     const similarCount = similar.filter((lane) => !shown.includes(lane)).length;
     return {
       group: group.name,
-      lag: sum(current, ({ lag }) => lag),
-      isLagRising: group.trend.isRising,
-      repeatedCount: sum(counted, ({ repeated }) => repeated.size),
-      skippedCount: sum(counted, ({ skipped }) => skipped.size),
+      lag: current.reduce((sum, { lag }) => sum + lag, 0),
+      isLagRising: group.risingLag !== null,
+      repeatedCount: group.repeatedCount,
+      skippedCount: group.skippedCount,
       longestPauseUs: Math.max(0, ...current.map(({ owners }) => owners.longestPauseUs(nowUs))),
       rebalanceCount: group.rebalanceCount ?? 0,
       isWorkKnown,
@@ -96,22 +93,13 @@ export class ConsumptionViews {
       if ((this.#strokes.get(points)?.mergedCount ?? 1) !== count) this.#strokes.delete(points);
       return cached(this.#strokes, points, () => ({ kind, points, ...merged }));
     }
-    const own = skippedIn(lane, [points[0]![1], points[1]![1]]);
-    const left = own.length > 0 ? own : skippedIn(lane, stroke.offsets).slice(0, 1);
+    const own = lane.skippedIn([points[0]![1], points[1]![1]]);
+    const left = own.length > 0 ? own : lane.skippedIn(stroke.offsets).slice(0, 1);
     if (left.length === 0) return null;
     const ends = [Math.min(...left.map((one) => one[0])), Math.max(...left.map((one) => one[1]))];
     return { kind, points: ends.map((offset) => [fromUs, offset]), ...merged };
   }
 }
-
-/** The offsets in a range whose records are still skipped. */
-const skippedIn = ({ skipped }: Lane, [from, to]: Range): Range[] =>
-  skipped.all
-    .map(([start, end]): Range => [Math.max(from, offsetOf(start)), Math.min(to, offsetOf(end))])
-    .filter(([start, end]) => start < end);
-
-const sum = (lanes: readonly Lane[], valueOf: (lane: Lane) => number): number =>
-  lanes.reduce((total, lane) => total + valueOf(lane), 0);
 
 export function pollView({ poll, group, topic }: ConsumerProbe, ledger: Ledger): PollView | null {
   if (poll === undefined) return null;

@@ -26,6 +26,8 @@ export interface Question {
    * | `isr:orders-0`, `replica:orders-0:n2` | Why replicas are missing from the ISR; why one left or joined it |
    * | `move:orders-0` | Why it is being reassigned, and which faults hold that up |
    * | `group:billing` | Why that consumer group last began to rebalance, or waits for a crashed member |
+   * | `repeats:billing`, `skips:billing` | Why it last processed records again, or passed records without processing them |
+   * | `lag:billing`, `poison:billing` | Why its lag keeps growing; why a poison record crashes its members |
    * | `transaction:t` | The last change of that transactional id, or why its transaction has not ended |
    * | `blocked:orders-0:t` | Why that transaction keeps consumers with read_committed from reading on in the partition |
    * | `retry:7` | Why a running producer stored the records of that failed request again |
@@ -84,6 +86,9 @@ export type ExplainedFact =
   | "unanswered"
   | "lost"
   | "duplicated"
+  | "repeated"
+  | "skipped"
+  | "lagging"
   | "notElected"
   | "voted"
   | "voteRejected"

@@ -10,6 +10,10 @@ export const entryNoun = (index: number): Noun => ({
   text: `entry ${index}`,
   ref: `entry:${index}`,
 });
+export const clientNoun = (client: number): Noun => ({
+  text: `c${client}`,
+  ref: `client:c${client}`,
+});
 /** A phrase that links to a client request. */
 export const requestNoun = (request: number, text: string): Noun => ({
   text,
@@ -63,3 +67,10 @@ export const recordLabel = (key: string): string =>
 
 export const recordName = (key: string): string =>
   recordLabel(key) === "" ? "the record" : `record ${recordLabel(key)}`;
+
+/** Formats a duration, such as "720 ms" or "1.5 s", with a no-break space. */
+export function duration(us: number): string {
+  return us < 999_500
+    ? `${Math.round(us / 1_000)}\u00a0ms`
+    : `${Number((us / 1e6).toFixed(1))}\u00a0s`;
+}

@@ -27,7 +27,7 @@ export const SITUATIONS = {
     run until=22s`,
   ),
   storm: withOrders(
-    TWO,
+    ONE,
     "recordsPerSecond=20",
     `startConsumer c3 orders group=readers workMs=10 maxPollRecords=40 maxPollIntervalMs=4000 commit=after
     run until=8s
@@ -48,18 +48,18 @@ export const SITUATIONS = {
     "recordsPerSecond=30",
     `startConsumer c3 orders group=readers
     startConsumer c4 orders group=readers
-    run until=8800ms
+    run until=10800ms
     stopClient c3 crash
-    run until=22s`,
+    run until=24s`,
   ),
   skips: withOrders(
     ONE,
     "recordsPerSecond=10",
     `startConsumer c3 orders group=readers workMs=90 commit=before
-    run until=6s
+    run until=8500ms
     stopClient c3 crash
-    run until=7s
-    startConsumer c4 orders group=readers workMs=20 commit=before
+    run until=10s
+    restartClient c3 workMs=20
     run until=20s`,
   ),
   hotKey: withOrders(

@@ -1,5 +1,5 @@
 /** The timers of the user's requests, of consumer groups and of transactions. */
-import type { GroupView } from "../../broker/groups/groupView.ts";
+import type { GroupView, MemberView } from "../../broker/groups/groupView.ts";
 import type { ConsumerProbe } from "../../clients/clientProbe.ts";
 import { clientName, partitionName } from "../cluster/eventContext.ts";
 import { faultOf } from "../cluster/reach.ts";
@@ -110,10 +110,10 @@ function lostMembers(
 ): GroupWait[] {
   return [...group.members.values()]
     .filter(
-      ({ memberId, clientId, joining, syncing }) =>
-        (joining ?? syncing) === null &&
-        !consumers.some((one) => one.memberId === memberId) &&
-        !clients.some((one) => one.kind === "guest" && one.clientId === clientId),
+      (member) =>
+        (member.joining ?? member.syncing) === null &&
+        !consumers.some((one) => attends(one, member)) &&
+        !clients.some((one) => one.kind === "guest" && one.clientId === member.clientId),
     )
     .map(({ clientId, sessionDeadlineUs, sessionTimeoutMs }) => ({
       kind: "memberSession",
@@ -124,11 +124,20 @@ function lostMembers(
     }));
 }
 
+/** Whether a consumer is the member, is taking it out of the group, or is about to replace it. */
+function attends(consumer: ConsumerProbe, member: MemberView): boolean {
+  const { state, client, memberId, tuning } = consumer;
+  if (member.groupInstanceId !== null && tuning?.instanceId === member.groupInstanceId)
+    return state !== "failed";
+  if (state === "left") return member.clientId === clientName(client);
+  return state !== "restarting" && memberId === member.memberId;
+}
+
 function nextHeartbeats(group: GroupView, consumers: readonly ConsumerProbe[]): GroupWait[] {
   const rebalancing = group.type === "consumer" ? "completingRebalance" : "preparingRebalance";
   if (group.state !== rebalancing) return [];
-  return consumers.flatMap(({ client, state, heartbeat }) =>
-    state === "stable" && heartbeat !== undefined
+  return consumers.flatMap(({ client, state, heartbeat, isRebalanceDue }) =>
+    state === "stable" && !isRebalanceDue && heartbeat !== undefined
       ? {
           kind: "memberHeartbeat",
           timer: timerUntil(heartbeat.atUs, heartbeat.afterUs),

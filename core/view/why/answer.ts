@@ -202,10 +202,3 @@ export const stopReason = ({ event: { event } }: Fault): string | null =>
 /** The first sentence of a text that another layer wrote, without the advice after a semicolon. */
 export const quoted = (text: string): Finding =>
   tell`${firstSentenceOf(asSentence(text.split(";")[0]!))}`;
-
-/** Formats a duration, such as "720 ms" or "1.5 s", with a no-break space. */
-export function duration(us: number): string {
-  return us < 999_500
-    ? `${Math.round(us / 1_000)}\u00a0ms`
-    : `${Number((us / 1e6).toFixed(1))}\u00a0s`;
-}

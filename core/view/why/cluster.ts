@@ -2,6 +2,7 @@ import { messageNoun } from "../cluster/flightView.ts";
 import { longestTicks } from "../cluster/nodeView.ts";
 import { voterWord } from "../narration/majority.ts";
 import {
+  duration,
   nodeList,
   nodeName,
   nodeNoun,
@@ -17,7 +18,6 @@ import {
   answer,
   blamed,
   blamedAll,
-  duration,
   type Finding,
   forgotten,
   leadershipEnd,

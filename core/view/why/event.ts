@@ -2,9 +2,11 @@ import type { MetadataCommand } from "../../metadata/command.ts";
 import { isObserver } from "../../metadata/majority.ts";
 import { actionDescription } from "../../actions/actions.ts";
 import type { CausedEvent } from "../../sim/index.ts";
+import { clientName } from "../cluster/eventContext.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
 import { reasonFor } from "../decisions/decisions.ts";
 import type { EventView } from "../model/event.ts";
+import { commitFailure } from "../narration/events/consumerEventView.ts";
 import { isIntervention } from "../narration/events/eventSubject.ts";
 import { nodeName, nodeNoun, plainText, seconds } from "../narration/richText.ts";
 import { actionIn, deed, lastCommand, remedy } from "./action.ts";
@@ -23,6 +25,8 @@ import { rebalanceCause, transactionCause, triggerOf } from "./results/clients.t
 import { withDelay } from "./results/delay.ts";
 import { questionOf } from "./results/question.ts";
 import { explainWaiting } from "./cluster.ts";
+import { missedDeadline, slowPoll } from "./consumers/member.ts";
+import { longPause } from "./consumers/pause.ts";
 import { explainCommand } from "./metadata/command.ts";
 import { arrow, hasStep, type Maybe, step } from "./diagram.ts";
 import { crashOrigins, explainDiskEvent, explainViolation } from "./disk.ts";
@@ -151,6 +155,20 @@ const ANSWERS: Answers = {
   groupRebalanceBegan: explainGroup,
   groupEpochBumped: explainGroup,
   groupEmptied: explainGroup,
+  pollDeadlineMissed: (now, one) =>
+    answer("event", questionOf(one)!, [
+      opening(slowPoll(now, one)),
+      tell`Heartbeats continue during the work, so only this deadline reveals an application that is stuck`,
+    ]),
+  commitFailed(now, one, views) {
+    const { client, errorCode } = one.event;
+    const last = now.before(one).last("pollDeadlineMissed", ({ event }) => event.client === client);
+    const cause = errorCode === null && last !== null && missedDeadline(now, client, one.atUs);
+    const found = explainRecorded(now, one, views, cause);
+    const { exception } = commitFailure(one.event);
+    const rule = tell`Only a member of the group can commit, so Kafka's consumer reports ${exception}`;
+    return found && cause ? { ...found, reasons: [found.reasons[0], rule] } : found;
+  },
   transactionChanged: (now, one, views) =>
     explainRecorded(now, one, views, transactionCause(now, one)),
   clientMuted(now, one, views) {
@@ -213,8 +231,6 @@ const ANSWERS: Answers = {
   offsetsReset: explainRecorded,
   offsetResetFailed: explainRecorded,
   operationEnded: explainRecorded,
-  pollDeadlineMissed: explainRecorded,
-  commitFailed: explainRecorded,
   poisonRead: explainRecorded,
   positionReset: explainRecorded,
   consumerFailed: explainRecorded,
@@ -244,7 +260,8 @@ function explainGroup(
   const view = views.find(({ id }) => id === one.id);
   // The first clause of a trigger's own reason is that cause.
   const rule = view && ownReasons(view)[trigger === one ? 1 : 0];
-  return found && trigger ? { ...found, reasons: [found.reasons[0], rule] } : found;
+  if (found === null || trigger === null) return found;
+  return { ...found, reasons: [found.reasons[0], longPause(now, trigger) ?? rule] };
 }
 
 /** Explains the request that an event is a part of. */
@@ -265,7 +282,9 @@ function explainRecorded(
 ): Answer | null {
   const view = views.find(({ id }) => id === one.id);
   if (view === undefined) return null;
-  const lane = "flight" in one.event ? one.event.flight.to.name : nodeName(one.node || 1);
+  const { event } = one;
+  const owner = "client" in event && !one.node ? clientName(event.client) : nodeName(one.node || 1);
+  const lane = "flight" in event ? event.flight.to.name : owner;
   const taken = actionIn(now, one.turn);
   const marks = [taken && deed(now, taken, lane), arrow(one.turn.message)];
   const last = step(one, view.what, view.why, { lane, tone: view.tone });

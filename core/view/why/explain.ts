@@ -1,5 +1,6 @@
 import type { OperationRecord } from "../../clients/history.ts";
 import type { Action, CauseLog, RequestRecord } from "../../sim/index.ts";
+import type { GroupHistory } from "../../world/consumption/groupHistory.ts";
 import { groupOfEvent } from "../cluster/followedGroup.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
 import type { EventView } from "../model/event.ts";
@@ -27,6 +28,8 @@ import {
   type Trigger,
   unfinishedEnd,
 } from "./results/clients.ts";
+import { explainHarm, explainPoison } from "./consumers/harm.ts";
+import { explainLag } from "./consumers/lag.ts";
 import { explainDelivery } from "./delivery.ts";
 import { diagramOf } from "./diagram.ts";
 import { crashOrigins } from "./disk.ts";
@@ -174,6 +177,11 @@ const numbered = (resolve: (past: Past, number: number) => Answer | null): Resol
 const lastChangeOf = (past: Past, id: string): EventOf<"transactionChanged"> | null =>
   past.last("transactionChanged", ({ event }) => event.transactionalId.replaceAll(":", "") === id);
 
+const groupNamed = ({ world }: Past, name: string): GroupHistory | null =>
+  [...world.ledger.consumption.groups.values()].find(
+    (group) => group.name.replaceAll(":", "") === name,
+  ) ?? null;
+
 /** The kinds of `Question.ref`, apart from "event". */
 const RESOLVERS: Readonly<Record<string, Resolver>> = {
   leader: (past, name) => (name === "" ? explainLeadership(past) : null),
@@ -219,6 +227,10 @@ const RESOLVERS: Readonly<Record<string, Resolver>> = {
     if (began === undefined || detail !== "") return null;
     return explainCrashedClient(past, began as Trigger) ?? answerToEvent(past, began.id, events);
   },
+  repeats: about(groupNamed, (past, group) => explainHarm(past, group, "repeat")),
+  skips: about(groupNamed, (past, group) => explainHarm(past, group, "skip")),
+  poison: about(groupNamed, explainPoison),
+  lag: about(groupNamed, explainLag),
   transaction: (past, name, detail, events) => {
     const changed = lastChangeOf(past, name);
     if (changed === null || detail !== "") return null;

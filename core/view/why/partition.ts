@@ -8,6 +8,7 @@ import { leaderReason } from "../decisions/leaderReason.ts";
 import { commandText } from "../narration/commandText.ts";
 import {
   atStart,
+  duration,
   entryNoun,
   nodeList,
   nodeName,
@@ -26,7 +27,6 @@ import {
   answer,
   blamed,
   blamedAll,
-  duration,
   type Finding,
   FORGOTTEN,
   forgotten,

@@ -6,6 +6,7 @@ import { errorReason } from "../narration/errorReason.ts";
 import {
   capitalize,
   count,
+  duration,
   entryNoun,
   nodeName,
   nodeNoun,
@@ -19,7 +20,6 @@ import {
   answer,
   blamed,
   blamedEach,
-  duration,
   type Finding,
   forgotten,
   quoted,

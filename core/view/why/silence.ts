@@ -1,6 +1,6 @@
 import type { Delivery, Turn } from "../../sim/index.ts";
-import { nodeList, nodeName, type RichText } from "../narration/richText.ts";
-import { blamedAll, blamedEach, duration, type Finding, shown, tell } from "./answer.ts";
+import { duration, nodeList, nodeName, type RichText } from "../narration/richText.ts";
+import { blamedAll, blamedEach, type Finding, shown, tell } from "./answer.ts";
 import { arrow, type Marks, span } from "./diagram.ts";
 import type { Fault, NodeFaultKind } from "./faults.ts";
 import { decisionOn, type Handled, isRaft, type Past } from "./past.ts";

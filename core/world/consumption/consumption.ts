@@ -69,6 +69,8 @@ export class Consumption {
     const { client, topic, partitions, atUs } = change;
     const group = this.#groupOf(change.group, atUs);
     group[this.#processors.has(client) ? "hasOthers" : "hasConsumers"] = true;
+    if (change.cause === "started") group.running.add(client);
+    else if (change.cause === "stopped") group.running.delete(client);
     const logs = partitions.flatMap((partition) => this.#logOf({ topic, partition }) ?? []);
     group.assign(`c${client}`, logs, atUs);
     for (const [log, lane] of group.lanes) if (!logs.includes(log)) lane.release(change);
@@ -77,6 +79,8 @@ export class Consumption {
   #acted(action: Action): void {
     if (action.kind === "startConsumer") this.#processors.delete(action.client);
     else if (action.kind === "startProcessor") this.#processors.add(action.client);
+    else if (action.kind === "stopClient")
+      for (const { running } of this.groups.values()) running.delete(action.client);
     else if (action.kind === "resetOffsets")
       for (const lane of this.groups.get(action.group)?.current ?? [])
         if (lane.log.topic === action.topic) lane.resetAskedAtUs = action.atUs;
@@ -89,7 +93,7 @@ export class Consumption {
       for (const { partition, offset } of event.offsets)
         laneOf(partition)?.mark({ kind: "commitFailed", atUs, offset });
     else if (event.kind === "poisonRead")
-      laneOf(event.partition)?.mark({ kind: "poison", atUs, offset: event.offset });
+      laneOf(event.partition)?.poisoned(atUs, event.offset, event.handling === "crash");
     else if (event.kind === "positionReset" && event.fromOffset >= 0)
       laneOf(event.partition)?.jump(event.client, atUs, [event.fromOffset, event.toOffset]);
   }

@@ -1,4 +1,6 @@
 import { cached } from "../../base/maps.ts";
+import { lagReport } from "./lagReport.ts";
+import type { LagReport } from "./lagReport.ts";
 import { Lane } from "./lane.ts";
 import type { Harm } from "./lane.ts";
 import { chooseLanes, NO_CHOICE } from "./laneChoice.ts";
@@ -8,7 +10,9 @@ import { Trend } from "./trend.ts";
 
 /** The maximum number of repeats, and of skips, whose causes a group keeps. */
 const HARMS_MAX = 200;
-const HARM_BYTES = 300;
+const REPORTS_MAX = 120;
+/** The objects behind a harm or a report, as measured in V8. */
+const ITEM_BYTES = 300;
 /** Only commits reveal a real program's progress, and Kafka's consumer commits every five seconds. */
 const [WORK_WINDOW_US, COMMIT_WINDOW_US] = [1_500_000, 5_000_000];
 
@@ -18,8 +22,12 @@ export class GroupHistory {
   /** Includes those of deleted topics, whose harm still counts. */
   readonly lanes = new Map<LogSummary, Lane>();
   readonly lagLine = new Line();
-  readonly trend = new Trend();
-  readonly harms: Record<Harm["kind"], Harm[]> = { repeat: [], skip: [] };
+  /** The latest samples at which the lag kept growing. */
+  readonly lagReports: LagReport[] = [];
+  /** The last sample, if it is one of those. */
+  risingLag: LagReport | null = null;
+  /** The simulated consumers that have started and not stopped. One that crashes on a poison record starts again. */
+  readonly running = new Set<number>();
   choice = NO_CHOICE;
   hasConsumers = false;
   /** Whether a processor or a real program has been a member. */
@@ -28,6 +36,8 @@ export class GroupHistory {
   rebalanceCount: number | null = null;
   /** The partitions that each member reads, by its name. */
   readonly members = new Map<string, ReadonlySet<string>>();
+  readonly #trend = new Trend();
+  readonly #harms: Record<Harm["kind"], Harm[]> = { repeat: [], skip: [] };
   /** The time at which the group first read each topic. */
   readonly #sinceUs = new Map<string, number>();
 
@@ -44,9 +54,39 @@ export class GroupHistory {
     return [...this.lanes.values()].filter(({ log }) => !log.isDeleted);
   }
 
+  get repeatedCount(): number {
+    return this.#sum(({ repeated }) => repeated.size);
+  }
+
+  get skippedCount(): number {
+    return this.#sum(({ skipped }) => skipped.size);
+  }
+
+  /** The records that the group repeats because it keeps missing poll deadlines. */
+  get circlingCount(): number {
+    if (this.running.size === 0) return 0;
+    return this.#sum((lane) =>
+      lane.missedCount > 1 && !lane.log.isDeleted ? lane.uncommittedRepeatCount : 0,
+    );
+  }
+
+  /** Leaves out a skip that has been taken back by now. */
+  lastHarm(kind: Harm["kind"], untilUs = Infinity): Harm | undefined {
+    const stands = ({ log, offsets }: Harm): boolean =>
+      kind === "repeat" || this.lanes.get(log)!.skippedIn(offsets).length > 0;
+    const harms = this.#harms[kind].filter(({ atUs }) => atUs <= untilUs);
+    return harms.findLast(stands) ?? harms.at(-1);
+  }
+
+  hasForgotten(kind: Harm["kind"]): boolean {
+    return this.#harms[kind].length >= HARMS_MAX;
+  }
+
   get sizeBytes(): number {
-    const { repeat, skip } = this.harms;
-    let bytes = this.lagLine.length * PAIR_BYTES + (repeat.length + skip.length) * HARM_BYTES;
+    const { repeat, skip } = this.#harms;
+    let bytes =
+      this.lagLine.length * PAIR_BYTES +
+      (repeat.length + skip.length + this.lagReports.length) * ITEM_BYTES;
     for (const lane of this.lanes.values()) bytes += lane.sizeBytes;
     return bytes;
   }
@@ -87,13 +127,22 @@ export class GroupHistory {
       total.reached += progress.reached;
       total.lag += lag;
     }
-    this.trend.add(total, windowUs);
+    this.#trend.add(total, windowUs);
     this.lagLine.moveTo(atUs, total.lag);
     this.choice = chooseLanes(lanes, this.choice);
+    const idle = [...this.running].filter((client) => !this.members.has(`c${client}`));
+    this.risingLag = lanes.length === 0 ? null : lagReport(atUs, lanes, this.#trend, idle);
+    if (this.risingLag !== null && this.lagReports.push(this.risingLag) > REPORTS_MAX)
+      this.lagReports.shift();
+  }
+
+  #sum(valueOf: (lane: Lane) => number): number {
+    const lanes = this.isWorkKnown ? [...this.lanes.values()] : [];
+    return lanes.reduce((total, lane) => total + valueOf(lane), 0);
   }
 
   #harmed(harm: Harm): void {
-    const harms = this.harms[harm.kind];
+    const harms = this.#harms[harm.kind];
     if (harms.push(harm) > HARMS_MAX) harms.shift();
   }
 }

@@ -75,6 +75,13 @@ export class Lane {
   marks: readonly Mark[] = [];
   /** Set from the user's request until its commit. */
   resetAskedAtUs: number | null = null;
+  /** The poison record that has crashed its reader, until the group has passed it. */
+  poison: { readonly offset: number; readonly crashCount: number; readonly atUs: number } | null =
+    null;
+  /** The readers that have missed their poll deadline since the last commit. */
+  missedCount = 0;
+  /** The change with which a reader last lost the partition. */
+  lastLoss: AssignmentChange | null = null;
   readonly #report: (harm: Harm) => void;
   readonly #readers = new Map<number, Reader>();
   /** The offset at which the group started. */
@@ -106,11 +113,30 @@ export class Lane {
     return { written, reached: Math.min(written, reached) };
   }
 
+  /** The offsets that the group has yet to reach. Unlike the lag, this does not depend on the time of a commit. */
+  get backlog(): number {
+    const { written, reached } = this.progress;
+    return written - reached;
+  }
+
+  /** The repeated records that are still ahead of the commit. */
+  get uncommittedRepeatCount(): number {
+    const ahead = this.log.idsIn([this.committed ?? 0, Infinity]);
+    return sizeOf(ahead.flatMap((ids) => this.repeated.within(ids)));
+  }
+
   get sizeBytes(): number {
     const sets = [this.processed, this.repeated, this.skipped];
     const lists = [this.commits, this.marks, this.owners.spans, ...sets.map(({ all }) => all)];
     const count = lists.reduce((sum, { length }) => sum + length, this.strokes.pointCount);
     return LANE_BYTES + count * PAIR_BYTES;
+  }
+
+  /** The offsets in a range whose records are still skipped. */
+  skippedIn([from, to]: Range): Range[] {
+    return this.skipped.all
+      .map(([start, end]): Range => [Math.max(from, offsetOf(start)), Math.min(to, offsetOf(end))])
+      .filter(([start, end]) => start < end);
   }
 
   /** Makes the records from the first offset on the group's business, wherever it starts to read. */
@@ -124,6 +150,7 @@ export class Lane {
       this.resetAskedAtUs = null;
       this.#furthest = offset;
     }
+    if (offset !== this.committed) this.missedCount = 0;
     if (offset !== this.commits.last?.[1]) this.commits.add([atUs, offset]);
     this.#resumesAt = offset;
     this.#settle(atUs);
@@ -161,16 +188,31 @@ export class Lane {
   }
 
   /** Notes that a member has lost the partition. One that has "left" still works on its last poll. */
-  release({ client, cause, atUs }: AssignmentChange): void {
+  release(change: AssignmentChange): void {
+    const { client, cause, atUs } = change;
     const reader = this.#readers.get(client);
     if (reader === undefined || cause === "started") return;
-    // Its rejoining is only the sequel to a missed deadline.
-    const isSequel = cause === "rebalanced" && (reader.hasLeft || this.#readers.size > 1);
-    const isClean = cause !== "left" && cause !== "crashed" && reader.next === this.committed;
-    if (!isSequel && !isClean) this.#upset = { kind: cause, client, atUs };
-    if (cause === "left") reader.hasLeft = true;
-    else this.#readers.delete(client);
+    // Its rejoining is only the sequel to a missed deadline or an expired session.
+    const isSequel = cause !== "crashed" && (reader.hasLeft || this.#readers.size > 1);
+    if (!isSequel) {
+      this.lastLoss = change;
+      const upset = { kind: cause, client, atUs };
+      if (cause === "left" || reader.next !== this.committed) this.#upset = upset;
+      // An earlier upset still has repeats to come. A crash may still have a commit in flight.
+      else if (offsetOf(this.processed.all.at(-1)?.[1] ?? 0) <= reader.next)
+        this.#upset = cause === "crashed" ? upset : null;
+    }
+    if (cause === "left") {
+      reader.hasLeft = true;
+      this.missedCount++;
+    } else this.#readers.delete(client);
     this.#settle(atUs);
+  }
+
+  poisoned(atUs: number, offset: number, isCrash: boolean): void {
+    this.mark({ kind: "poison", atUs, offset });
+    const earlier = this.poison?.offset === offset ? this.poison.crashCount : 0;
+    this.poison = isCrash ? { offset, crashCount: earlier + 1, atUs } : null;
   }
 
   process(run: ProcessedRun): void {
@@ -229,6 +271,7 @@ export class Lane {
     for (const { next } of this.#readers.values()) floor = Math.min(floor, next);
     const passed = this.#passed ?? floor;
     this.#passed = floor;
+    if (floor > (this.poison?.offset ?? Infinity)) this.poison = null;
     if (floor > passed) this.#skip(this.log.recordsIn([passed, floor]), atUs, this.#upset);
   }
 

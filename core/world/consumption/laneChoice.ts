@@ -19,19 +19,15 @@ const troubleOf = ({ marks, skipped, repeated }: Lane): number =>
   2 * Number(skipped.size > 0) +
   Number(repeated.size > 0);
 
-const backlogOf = ({ progress }: Lane): number => progress.written - progress.reached;
-
 const isWorse = (one: Lane, other: Lane): boolean =>
   troubleOf(one) === troubleOf(other)
-    ? backlogOf(one) > 2 * backlogOf(other) + BACKLOG_SLACK
+    ? one.backlog > 2 * other.backlog + BACKLOG_SLACK
     : troubleOf(one) > troubleOf(other);
 
 /** Chooses the two worst lanes and a typical one. A chosen lane stays until another one is clearly a better choice. */
 export function chooseLanes(lanes: readonly Lane[], last: LaneChoice): LaneChoice {
   if (lanes.length <= LANES_MAX) return { ...NO_CHOICE, worst: lanes };
-  const ranked = lanes.toSorted(
-    (a, b) => troubleOf(b) - troubleOf(a) || backlogOf(b) - backlogOf(a),
-  );
+  const ranked = lanes.toSorted((a, b) => troubleOf(b) - troubleOf(a) || b.backlog - a.backlog);
   const worst = ranked.filter((one) => last.worst.includes(one)).slice(0, LANES_MAX - 1);
   for (const lane of ranked.slice(0, LANES_MAX - 1)) {
     if (worst.includes(lane)) continue;

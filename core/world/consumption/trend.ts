@@ -18,7 +18,7 @@ export class Trend {
   /** The records per second that were written and passed during the windows. */
   get rates(): { readonly written: number; readonly reached: number } {
     const [first, last] = [this.#samples[0]!, this.#samples.at(-1)!];
-    const seconds = ((this.#samples.length - 1) * SAMPLE_US) / 1e6;
+    const seconds = (Math.max(1, this.#samples.length - 1) * SAMPLE_US) / 1e6;
     return {
       written: (last.written - first.written) / seconds,
       reached: (last.reached - first.reached) / seconds,

@@ -1,6 +1,7 @@
 import { actionEventView } from "./actionEventView.ts";
 import { backPressureEventView } from "./backPressureEventView.ts";
 import { cleaningEventView } from "./cleaningEventView.ts";
+import { consumerEventView } from "./consumerEventView.ts";
 import type { BrokerEvent } from "../../../broker/event.ts";
 import type { RequestRecord } from "../../../clients/history.ts";
 import type { WorldEvent } from "../../../world/worldEvent.ts";
@@ -29,6 +30,7 @@ export function brokerEventView(
     requestEventView(world, requests) ??
     kafkaEventView(node, event as BrokerEvent, context) ??
     groupEventView(node, event, context) ??
+    consumerEventView(event) ??
     diskEventView(node, event, context) ??
     cleaningEventView(node, event) ??
     backPressureEventView(node, event)

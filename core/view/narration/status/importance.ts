@@ -29,6 +29,8 @@ export const RANKS = [
   // A request that has failed or is still open matters less than a change that it has made.
   "request",
   "outcome",
+  // A consumer's trouble, which the rebalance that follows it must not hide.
+  "consumer",
   "duplicate",
   // A state in which something is still under way.
   "pending",
@@ -68,6 +70,7 @@ const GROUP_ACTIONS: readonly (Action["kind"] | undefined)[] = [
   "startConsumer",
   "startProcessor",
   "stopClient",
+  "restartClient",
   "rebalance",
   "expireMember",
 ];
@@ -115,6 +118,12 @@ export function rankOf(
       return asked.action?.kind === "stopClient" ? "passing" : served;
     case "readProgressed":
       return event.read.state === "confirming" ? "passing" : served;
+    case "pollDeadlineMissed":
+    case "poisonRead":
+    case "positionReset":
+    case "consumerFailed":
+      return "consumer";
+    case "commitFailed":
     case "offsetsReset":
     case "offsetResetFailed":
     case "membershipChanged":

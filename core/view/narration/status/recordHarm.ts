@@ -1,21 +1,30 @@
 /** Reports lost and duplicated records from the facts that the clients' lines show, because no single event knows of all. */
+import type { GroupHistory } from "../../../world/consumption/groupHistory.ts";
 import type { DuplicateView, LossView } from "../../model/clients.ts";
 import type { SentenceView } from "../../model/event.ts";
 import type { RichText } from "../../model/text.ts";
 import { LOSSES_MAX } from "../../model/world.ts";
 import type { WorldView } from "../../model/world.ts";
 import { capitalize, joined, recordName, say, spelled } from "../richText.ts";
+import { consumerHarms } from "./consumerHarm.ts";
 import type { Rank } from "./importance.ts";
 import type { Step } from "./step.ts";
 
 type Scene = Pick<WorldView, "safety"> &
   Partial<Pick<WorldView, "losses" | "duplicates">> & {
     readonly raft?: Pick<WorldView["raft"], "followed">;
+    readonly consumerGroups?: readonly GroupHistory[];
   };
 
-interface RecordHarm extends Required<Pick<SentenceView, "eventId" | "what" | "why" | "subject">> {
+export interface RecordHarm extends Required<
+  Pick<SentenceView, "eventId" | "what" | "why" | "subject">
+> {
   readonly atUs: number;
   readonly rank: Extract<Rank, "disaster" | "duplicate">;
+  /** Tells the kinds of harm apart. */
+  readonly key: string;
+  /** Whether it also outranks a wait, if it is newer than the last action. */
+  readonly isFirm: boolean;
 }
 
 /** These results have no event, and so take ids that none has. */
@@ -26,7 +35,8 @@ export function recordHarms(scene: Scene, { isSetup, episodeStartUs }: Step): Re
   if (isSetup || scene.raft?.followed !== undefined || scene.safety.violation !== null) return [];
   const losses = (scene.losses ?? []).filter(({ lostAtUs }) => lostAtUs >= episodeStartUs);
   const duplicates = (scene.duplicates ?? []).filter(({ atUs }) => atUs >= episodeStartUs);
-  return [lost(losses), duplicated(duplicates)].filter((one) => one !== null);
+  const suffered = consumerHarms(scene.consumerGroups ?? [], episodeStartUs);
+  return [lost(losses), ...suffered, duplicated(duplicates)].filter((one) => one !== null);
 }
 
 /** "Record a", or a number of records and their partition, if they have only one. */
@@ -51,6 +61,8 @@ function lost(all: readonly LossView[]): RecordHarm | null {
     eventId: LOSS_ID,
     atUs: Math.min(...all.map(({ lostAtUs }) => lostAtUs)),
     rank: "disaster",
+    key: "disaster",
+    isFirm: true,
     what: say`${recordsOf(all)} lost${isAcknowledged ? `, though ${were} acknowledged` : ""}.`,
     why: say`The partition leader does not have ${them}, and the producer is not notified.`,
     subject: first.subject,
@@ -67,6 +79,8 @@ function duplicated(all: readonly DuplicateView[]): RecordHarm | null {
     eventId: DUPLICATE_ID,
     atUs: first.atUs,
     rank: "duplicate",
+    key: "duplicate",
+    isFirm: false,
     what: say`${recordsOf(all)} stored ${times}.`,
     why: say`A producer that is not idempotent retried, so ${first.partition} has the same record at offsets ${offsets}.`,
     subject: first.subject,

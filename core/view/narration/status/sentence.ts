@@ -1,4 +1,5 @@
 import type { Action } from "../../../actions/actions.ts";
+import type { GroupHistory } from "../../../world/consumption/groupHistory.ts";
 import type { SentenceView } from "../../model/event.ts";
 import type { RaftView } from "../../model/raft.ts";
 import type { RequestView } from "../../model/request.ts";
@@ -15,7 +16,7 @@ import type { Step } from "./step.ts";
 const EVENT_SHOWN_US = 2_500_000;
 
 /** The ranks of the states that do not yield to recent news of a lower rank. */
-const FIRM: readonly Rank[] = ["request", "harm"];
+const FIRM: readonly Rank[] = ["request", "consumer", "harm"];
 
 /** The subset of the view used to derive the status sentence. */
 export type Scene = Pick<
@@ -46,6 +47,7 @@ export type Scene = Pick<
   readonly transactions?: WorldView["transactions"];
   readonly losses?: WorldView["losses"];
   readonly duplicates?: NonNullable<WorldView["duplicates"]>;
+  readonly consumerGroups?: readonly GroupHistory[];
   readonly sent?: WorldView["sent"];
   readonly heartbeatUs: number;
   /** The configuration that a node has applied or, for 0, the last leader's. */
@@ -86,23 +88,25 @@ export function sentenceView(
   // The start of a cluster, and the state on which a scenario opens, say more than a timer.
   const isOpening = step.isSetup || scene.summary.term === 0;
   const [harm] = recordHarms(scene, step);
-  const isNewLoss =
-    harm?.rank === "disaster" &&
-    (main?.rank === "disaster" || harm.atUs >= (step.action?.atUs ?? 0));
-  if (
-    harm &&
-    (isNewLoss || (!scene.wait && weightOf({ rank }) < weightOf({ rank: "duplicate" })))
-  ) {
+  const isNew =
+    harm?.isFirm &&
+    (harm.rank === "disaster" || rank !== "harm") &&
+    (harm.atUs >= (step.action?.atUs ?? 0) ||
+      (harm.key === "disaster" && main?.rank === "disaster"));
+  if (harm && (isNew || (!scene.wait && weightOf({ rank }) < weightOf({ rank: "duplicate" })))) {
     const { eventId, what, why, subject } = harm;
     return { eventId, what, why, subject, isLasting: true };
   }
-  if (scene.wait && !isOpening && rank !== "harm" && main?.rank !== "disaster") {
+  // A consumer's trouble is the cause of the wait that follows it.
+  const isUrgent =
+    main?.rank === "disaster" || (main?.rank === "consumer" && !isOld(main.atUs, scene.nowUs));
+  if (scene.wait && !isOpening && rank !== "harm" && !isUrgent) {
     const { what, why, subject } = scene.wait;
     return { eventId: 0, what, why, subject };
   }
   const isShown =
     main !== undefined &&
-    (main.rank === "disaster" ||
+    ((isUrgent && (main.rank === "disaster" || rank !== "harm")) ||
       ((waitingProduce(scene)?.sentAtUs ?? -1) < main.atUs &&
         (weightOf(main) > weightOf({ rank }) ||
           (!FIRM.includes(rank) && recent.some(({ id }) => id === main.id)))));

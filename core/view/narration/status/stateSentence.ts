@@ -17,6 +17,7 @@ import {
   entryWaiting,
   entryWithheld,
 } from "./entrySentence.ts";
+import { lagAfterAction, lagGrowing } from "./consumerHarm.ts";
 import { campaignsAlone, withoutLeader } from "./electionSentence.ts";
 import { harmSentence, ruleBroken, takesNoWrites, userPartitions } from "./harmSentence.ts";
 import { JOINT_RULE } from "../majority.ts";
@@ -97,8 +98,9 @@ const KINDS: readonly Kind[] = [
   catchingUp,
   moving,
   rebalancing,
+  lagAfterAction,
   ...[lastFault, nodesUnavailable, faultyLink, lossyNetwork, faultyDisk].map(routine),
-  ...[underReplicated, skewedClock, traffic].map(routine),
+  ...[underReplicated, skewedClock, lagGrowing, traffic].map(routine),
 ];
 
 type Kind = (scene: Scene) => Sentences | null;

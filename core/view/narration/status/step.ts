@@ -1,3 +1,4 @@
+import { cached } from "../../../base/maps.ts";
 import type { MetadataCommand } from "../../../metadata/command.ts";
 import type { Action } from "../../../actions/actions.ts";
 import type { WorldEvent } from "../../../world/worldEvent.ts";
@@ -6,6 +7,7 @@ import type { EventView } from "../../model/event.ts";
 import { EVENTS_MAX } from "../../model/world.ts";
 import type { RichText, Tone } from "../../model/text.ts";
 import { actionOf } from "../events/actionEventView.ts";
+import { recurrenceText } from "../events/consumerEventView.ts";
 import { partitionNoun } from "../richText.ts";
 import { foldsOf } from "./folds.ts";
 import { isResult, rankOf } from "./importance.ts";
@@ -33,6 +35,7 @@ const SEQUELS: readonly Action["kind"][] = [
   "diskFault",
   "clearFaults",
   "consume",
+  "restartClient",
 ];
 
 /** Collects the events since the user's last action. */
@@ -47,6 +50,8 @@ export class Step {
   action: { readonly atUs: number; readonly what: RichText; readonly tone: Tone } | null = null;
   asked: Asked = { action: null, isFault: false, transactionalIds: new Set() };
   #results = new Results();
+  /** The consumers to which each kind of event has happened in each group, and how often. */
+  readonly #recurrences = new Map<string, { clients: Set<number>; times: number }>();
   readonly #record = new RecordSteps();
   /** Oldest first, and keyed so that an event replaces the one that it outdates. */
   readonly #news = new Map<string | number, News>();
@@ -82,6 +87,7 @@ export class Step {
     this.action = this.isSetup || sentence === null ? null : { atUs, what: sentence, tone };
     this.#results = new Results();
     this.#news.clear();
+    this.#recurrences.clear();
   }
 
   observe(one: WorldEvent, own: EventView | null, context: EventContext): void {
@@ -89,7 +95,11 @@ export class Step {
     const view = this.isSetup ? own : this.#record.observe(one, own, context, this.#results);
     if (view === null) return;
     const state = stateChangedBy(one);
-    const news = { ...one, view, rank: rankOf(one, view, this.asked, context) };
+    const news = {
+      ...one,
+      view: this.#counted(event, view),
+      rank: rankOf(one, view, this.asked, context),
+    };
     if (!this.isSetup) this.#noteResult(news, state, context);
     const key = (view.drama === "loss" ? null : state) ?? one.id;
     this.#news.delete(key);
@@ -101,6 +111,18 @@ export class Step {
     if (view.importance === 1 && !context.isManual && !isTimeout) return;
     this.#news.set(key, news);
     if (this.#news.size > EVENTS_MAX) this.#news.delete(this.#news.keys().next().value!);
+  }
+
+  /** An event that keeps happening says how often. */
+  #counted(event: Event, view: EventView): EventView {
+    if (event.kind !== "pollDeadlineMissed" && event.kind !== "commitFailed") return view;
+    const seen = cached(this.#recurrences, `${event.kind}:${event.group}`, () => ({
+      clients: new Set<number>(),
+      times: 0,
+    }));
+    seen.clients.add(event.client);
+    if (++seen.times === 1) return view;
+    return { ...view, what: recurrenceText(event, seen.times, seen.clients.size === 1) };
   }
 
   #noteResult(news: News, state: string | null, context: EventContext): void {

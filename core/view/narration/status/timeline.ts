@@ -13,8 +13,10 @@ const RESULTS_MAX = 4;
 export function timelineView(step: Step, scene: Scene): TimelineView | null {
   const [{ action, results, startId }, { nowUs, summary }] = [step, scene];
   if (action === null) return null;
-  const harms = recordHarms(scene, step).filter(({ atUs }) => atUs >= action.atUs);
-  const hasLoss = harms.some(({ rank }) => rank === "disaster");
+  const harms = recordHarms(scene, step)
+    .filter(({ atUs }) => atUs >= action.atUs)
+    .slice(0, RESULTS_MAX - 1);
+  const hasLoss = harms.some(({ key }) => key === "disaster");
   const changes = results.filter((one) => !isResponse(one) && !(hasLoss && isLoss(one)));
   const shown = byImportance(changes.length + harms.length > 0 ? changes : results)
     .slice(harms.length - RESULTS_MAX)
@@ -27,9 +29,9 @@ export function timelineView(step: Step, scene: Scene): TimelineView | null {
       const { key } = result;
       return { id, atUs, what, tone, sentence, isGrowing, key, weight: weightOf(result) };
     });
-  const harmed = harms.map(({ atUs, rank, ...sentence }): TimelineLineView => {
+  const harmed = harms.map(({ atUs, rank, key, isFirm: _, ...sentence }): TimelineLineView => {
     const [{ eventId: id, what }, weight] = [sentence, weightOf({ rank })];
-    return { id, atUs, what, tone: "bad", sentence, isGrowing: false, key: rank, weight };
+    return { id, atUs, what, tone: "bad", sentence, isGrowing: false, key, weight };
   });
   return {
     lines: [{ id: startId, ...action }, ...[...shown, ...harmed].sort((a, b) => a.atUs - b.atUs)],

@@ -6,6 +6,7 @@ import type { CausedEvent, Delivery } from "../../../sim/index.ts";
 import { reasonFor, voteText } from "../../decisions/decisions.ts";
 import { type Camp, isSplitVote } from "../../narration/majority.ts";
 import {
+  duration,
   joined,
   nodeName,
   nodeNoun,
@@ -15,7 +16,7 @@ import {
   say,
   termNoun,
 } from "../../narration/richText.ts";
-import { blamedAll, duration, type Finding, type Reasons, shown, tell } from "../answer.ts";
+import { blamedAll, type Finding, type Reasons, shown, tell } from "../answer.ts";
 import { arrow, type Marks, step } from "../diagram.ts";
 import type { Fault } from "../faults.ts";
 import {

@@ -4,6 +4,7 @@ import { GROUP_REASONS } from "../../narration/events/groupEventView.ts";
 import { nodeName, nodeNoun, partitionNoun, say } from "../../narration/richText.ts";
 import { deed } from "../action.ts";
 import { type Answer, answer, type Finding, opening, shown, stated, tell } from "../answer.ts";
+import { because, ownDeparture, poisonCrash } from "../consumers/member.ts";
 import type { Maybe } from "../diagram.ts";
 import { type EventOf, isKind, type Past } from "../past.ts";
 
@@ -12,7 +13,7 @@ type Change = EventOf<"transactionChanged">;
 export type Trigger = EventOf<"groupRebalanceBegan" | "groupEpochBumped">;
 
 /** The changes of a group's membership, oldest first. */
-const triggersOf = (past: Past, groupId: string): Trigger[] =>
+export const triggersOf = (past: Past, groupId: string): Trigger[] =>
   (past.events("groupRebalanceBegan", "groupEpochBumped") as Trigger[]).filter(
     ({ event }) => event.groupId === groupId,
   );
@@ -48,8 +49,9 @@ const clientOf = ({ event }: Trigger): string => event.memberId.split("-")[0]!;
 const isCrash = (action: Action): boolean => action.kind === "stopClient" && action.crash;
 
 const CAUSES: Readonly<Record<string, (action: Action) => boolean>> = {
-  memberJoined: ({ kind }) => kind === "startConsumer" || kind === "startProcessor",
-  memberLeft: (one) => one.kind === "stopClient" && !one.crash,
+  memberJoined: ({ kind }) =>
+    kind === "startConsumer" || kind === "startProcessor" || kind === "restartClient",
+  memberLeft: (one) => (one.kind === "stopClient" && !one.crash) || one.kind === "restartClient",
   sessionEnded: (one) => isCrash(one) || one.kind === "expireMember",
   requested: ({ kind }) => kind === "rebalance",
   init: ({ kind }) => kind === "startTransactionalProducer",
@@ -97,9 +99,6 @@ export function clientAction(past: Past, change: Trigger | Change): Taken | null
 const done = (past: Past, taken: Taken | null, { node }: CausedEvent): Maybe<Finding> =>
   taken && deed(past, taken, nodeName(node));
 
-const because = (clause: Finding, cause: Maybe<Finding>): Finding =>
-  cause ? tell`${clause}, because ${cause}` : clause;
-
 /** Why a group began to rebalance. */
 export function rebalanceCause(past: Past, trigger: Trigger): Finding {
   const why = say`${nodeNoun(trigger.node)} coordinates the group.`;
@@ -108,6 +107,19 @@ export function rebalanceCause(past: Past, trigger: Trigger): Finding {
   const earlier = triggersOf(past.before(trigger), trigger.event.groupId).findLast(
     (one) => clientOf(one) === clientOf(trigger),
   );
+  const joinedId =
+    triggersOf(past.before(trigger), trigger.event.groupId).findLast(
+      (one) => clientOf(one) === clientOf(trigger) && one.event.reason === "memberJoined",
+    )?.id ?? 0;
+  const own = ownDeparture(
+    past.before(trigger),
+    clientOf(trigger),
+    Math.max(joinedId, taken?.id ?? 0),
+  );
+  if (own !== null)
+    return trigger.event.reason === "memberJoined"
+      ? tell`${reason} again after ${own}`
+      : because(reason, own);
   if (taken === null && earlier?.event.reason === "sessionEnded")
     return shown(tell`${rebalanceCause(past, earlier)}, and it joined again`, reason);
   return because(reason, done(past, taken, trigger));
@@ -144,10 +156,22 @@ export function explainCrashedClient(past: Past, last: Trigger | Change): Answer
       (changes.some((change) => concerns(past, one, change)) ||
         ("groupId" in event && Reflect.get(startOf(past, one) ?? {}, "group") === event.groupId)),
   );
-  if (crash?.event.action.kind !== "stopClient") return null;
-  const client = clientName(crash.event.action.client);
+  const poison = past.last(
+    "poisonRead",
+    (one) =>
+      one.id > (crash ?? last).id &&
+      one.event.handling === "crash" &&
+      "groupId" in event &&
+      one.event.group === event.groupId,
+  );
+  const crashed = poison?.event ?? crash?.event.action;
+  if (crashed === undefined || !("client" in crashed)) return null;
+  const client = clientName(crashed.client);
   return answer("waiting", `Why does the coordinator wait for ${client}?`, [
-    because(tell`${client} has gone silent`, deed(past, crash, client)),
+    because(
+      tell`${client} has gone silent`,
+      poison ? poisonCrash(poison) : deed(past, crash!, client),
+    ),
     tell`A coordinator learns of a crash only from a timeout`,
   ]);
 }

@@ -18,6 +18,16 @@ export function questionOf({ node, event }: CausedEvent): string | null {
     case "offsetsReset":
     case "offsetResetFailed":
       return `What happened to the offsets of group ${event.group}?`;
+    case "pollDeadlineMissed":
+      return `Why did c${event.client} miss its poll deadline?`;
+    case "commitFailed":
+      return `Why did c${event.client}'s commit fail?`;
+    case "poisonRead":
+      return `Why could c${event.client} not process a record?`;
+    case "positionReset":
+      return `Why did c${event.client} move to offset ${event.toOffset}?`;
+    case "consumerFailed":
+      return `Why did c${event.client} fail?`;
     case "groupConverted":
       return `What happened to group ${event.groupId}?`;
     case "transactionChanged":

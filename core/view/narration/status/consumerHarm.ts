@@ -1,0 +1,136 @@
+/** Reports what the applications behind consumer groups suffer, from the ledger. */
+import type { Action } from "../../../actions/actions.ts";
+import type { GroupHistory } from "../../../world/consumption/groupHistory.ts";
+import type { LagReport } from "../../../world/consumption/lagReport.ts";
+import type { Harm } from "../../../world/consumption/lane.ts";
+import type { RichText } from "../../model/text.ts";
+import { count, offsetRange, partitionNoun, say } from "../richText.ts";
+import type { RecordHarm } from "./recordHarm.ts";
+import type { Scene, Sentences } from "./sentence.ts";
+
+/** These results have no event, and so take ids that none has. */
+const [POISON_ID, SKIP_ID, REPEAT_ID] = [-3, -4, -5];
+
+/** A reference omits the colons of a group's name. */
+const subjectOf = (fact: string, { name }: GroupHistory): string =>
+  `${fact}:${name.replaceAll(":", "")}`;
+
+/** The harm of each kind since a time, worst first. Of several groups, the first one counts, so that they do not take turns. */
+export function consumerHarms(groups: readonly GroupHistory[], sinceUs: number): RecordHarm[] {
+  const known = groups.filter(({ isWorkKnown }) => isWorkKnown);
+  return [poisoned, skipped, repeated].flatMap((harmOf) =>
+    known
+      .flatMap((group) => harmOf(group) ?? [])
+      .filter(({ atUs }) => atUs >= sinceUs)
+      .slice(0, 1),
+  );
+}
+
+function poisoned(group: GroupHistory): RecordHarm | null {
+  const lane = group.current.find(({ poison }) => poison !== null && poison.crashCount > 1);
+  if (lane === undefined || group.running.size === 0) return null;
+  const { offset, crashCount, atUs } = lane.poison!;
+  return {
+    eventId: POISON_ID,
+    key: "poison",
+    atUs,
+    rank: "duplicate",
+    isFirm: true,
+    what: say`A poison record keeps crashing the consumers of group ${group.name}.`,
+    why: say`Offset ${offset} of ${partitionNoun(lane.log)} has crashed its reader ${crashCount} times, and blocks the records after it.`,
+    subject: subjectOf("poison", group),
+  };
+}
+
+function skipped(group: GroupHistory): RecordHarm | null {
+  const [harm, { skippedCount }] = [group.lastHarm("skip"), group];
+  if (harm === undefined || skippedCount === 0) return null;
+  return {
+    eventId: SKIP_ID,
+    key: "skip",
+    atUs: harm.atUs,
+    rank: "disaster",
+    isFirm: true,
+    what: say`Group ${group.name} never processed ${count(skippedCount, "record", "records")}.`,
+    why: say`It passed ${offsetRange(harm.offsets[0], harm.offsets[1] - 1)} of ${partitionNoun(harm.log)}${SKIP_REASONS[harm.cause?.kind ?? "stopped"] ?? ", because the commit came before the work"}.`,
+    subject: subjectOf("skips", group),
+  };
+}
+
+const SKIP_REASONS: Partial<Record<NonNullable<Harm["cause"]>["kind"], string>> = {
+  deleted: ", because its position had been deleted from the log",
+  noOffset: ", because it had no commit and auto.offset.reset is latest",
+  reset: ", because its offsets were reset",
+  givenUp: ", which is a poison record",
+};
+
+function repeated(group: GroupHistory): RecordHarm | null {
+  const harm = group.lastHarm("repeat");
+  if (harm === undefined) return null;
+  const records = (number: number): string => count(number, "record", "records");
+  const common = {
+    eventId: REPEAT_ID,
+    key: "repeat",
+    atUs: harm.atUs,
+    rank: "duplicate",
+    isFirm: true,
+    subject: subjectOf("repeats", group),
+  } as const;
+  const { circlingCount, repeatedCount } = group;
+  if (circlingCount > 0)
+    return {
+      ...common,
+      what: say`Group ${group.name} keeps processing the same ${records(circlingCount)}.`,
+      why: say`A member that misses its poll deadline cannot commit, so the next poll starts at the old offset.`,
+    };
+  const hasThird = [...group.lanes.values()].some((lane) => lane.hasThird);
+  return {
+    ...common,
+    what: say`Group ${group.name} processed ${records(repeatedCount)} ${hasThird ? "more than once" : "twice"}.`,
+    why:
+      harm.cause?.kind === "reset"
+        ? say`Its offsets were reset to records that it had processed.`
+        : say`A partition's next reader starts at the last commit, and repeats the work that came after it.`,
+  };
+}
+
+/** After any other action, the lag must not hide that action's results. */
+const LOAD_ACTIONS: readonly (Action["kind"] | undefined)[] = [
+  "startProducer",
+  "startConsumer",
+  "setLoad",
+  "setWork",
+  "stopClient",
+  "restartClient",
+  "resetOffsets",
+];
+
+/** Describes a growing lag after an action on the clients. */
+export function lagAfterAction(scene: Scene): Sentences | null {
+  const { action } = scene;
+  const isGrown = action?.kind === "admin" && action.command.kind === "createPartitions";
+  const sentences = isGrown || LOAD_ACTIONS.includes(action?.kind) ? lagGrowing(scene) : null;
+  return sentences && { ...sentences, rank: "consumer" };
+}
+
+export function lagGrowing({ consumerGroups = [] }: Scene): Sentences | null {
+  const group = consumerGroups.find(({ risingLag }) => risingLag !== null);
+  if (group === undefined) return null;
+  const report = group.risingLag!;
+  return {
+    what: report.isAlone
+      ? say`The lag of group ${group.name} keeps growing in ${partitionNoun(report.lane.log)}.`
+      : say`The lag of group ${group.name} keeps growing.`,
+    why: say`${ratesText(group, report)}.`,
+    subject: subjectOf("lag", group),
+  };
+}
+
+export function ratesText(group: GroupHistory, { lane, isAlone, rates }: LagReport): RichText {
+  const [written, reached] = [rates.written, Math.max(0, rates.reached)].map((rate) =>
+    Number(rate.toFixed(rate < 3 ? 1 : 0)),
+  );
+  const place = isAlone ? say` to ${partitionNoun(lane.log)}` : "";
+  const verb = group.isWorkKnown ? "gets through" : "commits";
+  return say`Producers write about ${count(written!, "record", "records")} per second${place}, and the group ${verb} ${reached === 0 ? "none" : `about ${reached}`}`;
+}
