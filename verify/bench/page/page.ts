@@ -30,6 +30,7 @@ import {
   hundredPartitions,
   linkTo,
   millionEvents,
+  nineConsumers,
   timeOfEventUs,
 } from "./pageRuns.ts";
 import { measurePaper } from "./pagePaper.ts";
@@ -58,7 +59,7 @@ const EVENTS = 1_000_000;
 
 const USAGE = `Usage: npm run bench -- page [NAME...] [--quick] [--dist DIR] [--base DIR] [--json]
 Builds the page and measures it in a headless Chromium.
-  NAME        load, frames, story, scenes, lab, paper, lectures, experiments, workshop, calm, busy, heap, scrub, open or undo (default: all)
+  NAME        load, frames, story, scenes, lab, paper, lectures, experiments, workshop, calm, busy, consumers, heap, scrub, open or undo (default: all)
   --quick     watch the heap for one minute instead of ten, and measure open and undo only once
   --events N  number of events in the scrubbed run (default: 1000000)
   --only A,B  in lab, measure only the views whose names contain A or B, five times each
@@ -91,6 +92,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   workshop: ({ browser, server }) => measureCounterexamples(browser, server.origin),
   calm: measureCalm,
   busy: measureBusy,
+  consumers: measureConsumers,
   heap: measureHeap,
   scrub: measureScrub,
   open: ({ browser, server, base, quick }) =>
@@ -200,6 +202,27 @@ async function measureBusy({ browser, server }: Setting): Promise<readonly Figur
     { what: "9 brokers: frame time, p95", value: frameP95Ms, unit: "ms" },
     { what: "9 brokers: longest task", value: longestTaskMs, unit: "ms", max: 50 },
   ];
+}
+
+/** Nine consumers on 100 partitions at 1,000 records per second, on the board and in their group's scene. */
+async function measureConsumers({ browser, server }: Setting): Promise<readonly Figure[]> {
+  const atUs = 20 * SECOND_US;
+  const link = linkTo(nineConsumers(), atUs);
+  const figures: Figure[] = [];
+  for (const [view, query] of Object.entries({ board: "?", scene: "?select=group:readers&" })) {
+    const page = await openWindow(browser);
+    await openRun(page, `${server.origin}/${link.replace("?", query)}`, atUs);
+    await play(page);
+    await page.waitForTimeout(3_000);
+    const { fps, frameCpuMs, frameP95Ms } = await watch(page, WATCH_MS);
+    await page.context().close();
+    figures.push(
+      { what: `9 consumers, ${view}: frames per second`, value: fps, unit: "", min: 50 },
+      { what: `9 consumers, ${view}: CPU time per frame`, value: frameCpuMs, unit: "ms" },
+      { what: `9 consumers, ${view}: frame time, p95`, value: frameP95Ms, unit: "ms" },
+    );
+  }
+  return figures;
 }
 
 /** The heap, measured after garbage collection, must stop growing during playback. */

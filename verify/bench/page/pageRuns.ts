@@ -62,6 +62,24 @@ export function hundredFaults(): Run {
   return runOf(options, [topic("orders", 12), ...faults.flat()]);
 }
 
+/** Nine consumers that work on 1,000 records per second from 100 partitions, in the group "readers". */
+export function nineConsumers(): Run {
+  const consumers = Array.from({ length: 9 }, (_, at): Action => ({
+    atUs: 5 * SECOND_US,
+    kind: "startConsumer",
+    client: 3 + at,
+    topic: "orders",
+    group: "readers",
+    workMs: 8,
+  }));
+  const load = producer(2, "orders", {
+    recordsPerSecond: 1_000,
+    atUs: 4 * SECOND_US,
+    keyCount: 10_000,
+  });
+  return runOf({}, [topic("orders", 100), load, ...consumers]);
+}
+
 /** Nine brokers, 100 partitions and slow links, so that about 200 messages are in flight. */
 export function hundredPartitions(): Run {
   return runOf(
@@ -115,10 +133,16 @@ function topic(name: string, partitionCount: number): Action {
   };
 }
 
+interface Load {
+  readonly recordsPerSecond: number;
+  readonly atUs: number;
+  readonly keyCount?: number;
+}
+
 function producer(
   client: number,
   to: string,
-  { recordsPerSecond, atUs }: { readonly recordsPerSecond: number; readonly atUs: number },
+  { recordsPerSecond, atUs, keyCount = 64 }: Load,
 ): Action {
   return {
     atUs,
@@ -128,7 +152,7 @@ function producer(
     recordsPerSecond,
     acks: -1,
     idempotent: true,
-    keyCount: 64,
+    keyCount,
     valueBytes: 16,
   };
 }
