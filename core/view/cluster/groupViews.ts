@@ -20,8 +20,8 @@ import { clientName, partitionName } from "./eventContext.ts";
 import type { PartitionView } from "../model/partition.ts";
 
 const COMMITS_MAX = 4;
-/** More than a scene's timeline spans. */
 const ASSIGNMENTS_KEPT_US = 30_000_000;
+const TURNOVERS_MAX = 60;
 
 /** Remembers the last few offsets that each group committed, because a coordinator keeps only the last one. */
 export class RecentCommits {
@@ -118,11 +118,13 @@ function partitionNames(assignment: ReturnType<typeof decodeAssignment>): readon
   );
 }
 
-/** The recent changes, after each client's last earlier one. */
+/** The recent changes, after each client's last earlier one and the latest starts and ends, which a scene marks. */
 export function recentAssignments(all: readonly AssignmentView[]): readonly AssignmentView[] {
   const fromUs = (all.at(-1)?.atUs ?? 0) - ASSIGNMENTS_KEPT_US;
   const earlier = new Map(all.filter(({ atUs }) => atUs < fromUs).map((one) => [one.client, one]));
-  return all.filter((one) => one.atUs >= fromUs || earlier.get(one.client) === one);
+  const turnovers = all.filter(({ cause }) => cause !== "rebalanced").slice(-TURNOVERS_MAX);
+  const kept = new Set([...earlier.values(), ...turnovers]);
+  return all.filter((one) => one.atUs >= fromUs || kept.has(one));
 }
 
 const DEPARTURES_MAX = 20;

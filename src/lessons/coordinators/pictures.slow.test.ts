@@ -1,6 +1,7 @@
 import type { WorldView } from "@chronik/core/view";
 import { expect, test } from "vitest";
 import { groupsPicture } from "../../../ui/scenes/group/groupPicture.ts";
+import { ownerBars } from "../../../ui/scenes/group/ownerBars.ts";
 import { sceneBox } from "../../../ui/scenes/sceneBox.ts";
 import { transactionLayout } from "../../../ui/scenes/transaction/transactionLayout.ts";
 import { transactionPicture } from "../../../ui/scenes/transaction/transactionPicture.ts";
@@ -83,8 +84,13 @@ test.each([
 
 test("the timeline has a gap wherever a partition had no reader", () => {
   const [question, , result] = viewsOf(rebalances, 0);
-  const readers = groupsPicture(result, { topic: "orders" }, question.nowUs).groups.map(
-    ({ lanes }) => lanes.map(({ spans }) => spans.map(({ reader }) => reader ?? "gap").join(" ")),
+  const { groups, range } = groupsPicture(result, { topic: "orders" }, question.nowUs);
+  const readers = groups.map(({ lanes }) =>
+    lanes.map(({ lane }) =>
+      ownerBars(lane.owners, [], [range[0], result.nowUs])
+        .map(({ look, labels }) => (look === "waiting" ? "gap" : labels.at(-1)))
+        .join(" "),
+    ),
   );
   expect(readers).toEqual([
     ["c2 gap c2", "c2 gap c3", "c3 gap c6"],

@@ -1,4 +1,4 @@
-import type { GroupView, WorldView } from "@chronik/core/view";
+import type { WorldView } from "@chronik/core/view";
 import { memo } from "react";
 import type { ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
@@ -8,9 +8,9 @@ import type { RequestRow } from "../../panels/request/requestRows.ts";
 import { OriginalText, useOutcomeText, useRequestRows } from "../../panels/request/Requests.tsx";
 import { requestTitle } from "../../panels/request/requestText.ts";
 import { useTab } from "../../screens/lab/tools/tabs.ts";
-import { countText } from "../../shared/countText.ts";
 import { useList } from "../../shared/hooks/useList.ts";
 import { clientLine, recordOf, shownRequest } from "./clientLine.ts";
+import { GroupStatus } from "./GroupStatus.tsx";
 import { Choice } from "./marks.tsx";
 import { SentTile } from "./columns/PartitionColumn.tsx";
 
@@ -135,10 +135,11 @@ export const ClientRows = memo(function ClientRows(): ReactNode {
           key={group}
           of={`group:${group}`}
           selects={{ kind: "group", group }}
+          title="Show the group’s offsets and members"
           tabIndex={at === 0 ? 0 : -1}
         >
           <span className="board-pill cut-short">Group {group}</span>
-          <Status of={(world) => groupText(world.groups.find(({ name }) => name === group))} />
+          <GroupStatus group={group} />
         </Choice>
       ))}
       {ids.map((id, at) => (
@@ -149,25 +150,16 @@ export const ClientRows = memo(function ClientRows(): ReactNode {
           tabIndex={at + groups.length === 0 ? 0 : -1}
         >
           <span className="board-pill cut-short">Transaction {id}</span>
-          <Status of={(world) => transactionText(world, id)} />
+          <TransactionStatus id={id} />
         </Choice>
       ))}
     </div>
   );
 });
 
-function Status({ of }: { readonly of: (world: WorldView) => string }): ReactNode {
-  return (
-    <span className="cut-short">{useView(({ world }) => (world === null ? "" : of(world)))}</span>
-  );
-}
-
-function groupText(group: GroupView | undefined): string {
-  if (group === undefined) return "";
-  const { state, members, offsets, coordinator } = group;
-  const lag = offsets.reduce((sum, offset) => sum + offset.lag, 0);
-  const size = members.length === 1 ? "1 member" : `${members.length} members`;
-  return `${state}, ${size}, lag ${countText(lag)}, coordinator ${coordinator}`;
+function TransactionStatus({ id }: { readonly id: string }): ReactNode {
+  const text = useView(({ world }) => world && transactionText(world, id));
+  return <span className="cut-short">{text}</span>;
 }
 
 function transactionText({ transactions }: WorldView, id: string): string {

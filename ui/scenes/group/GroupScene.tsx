@@ -1,62 +1,83 @@
-import { scaleLinear } from "d3-scale";
+import { useMemo } from "react";
 import type { ReactNode } from "react";
 import { useView } from "../../pageContext.ts";
+import { useDetails } from "../../shared/hooks/useDetails.ts";
+import { useSampledWorld } from "../../shared/hooks/useSampledWorld.ts";
 import { defaultTopic } from "../defaultPartition.ts";
-import { Drawing } from "../marks/Drawing.tsx";
 import { EmptyScene } from "../marks/EmptyScene.tsx";
-import { Label } from "../marks/Label.tsx";
-import { MARGIN } from "../partition/layout.ts";
-import { usePicture } from "../partition/usePicture.ts";
 import type { SceneProps } from "../scene.ts";
-import { useSceneBox } from "../sceneBox.ts";
-import { Group, GroupFuture, HEAD_EM, LANE_EM } from "./Group.tsx";
+import { SceneBoxContext, useSceneBox } from "../sceneBox.ts";
+import { GroupHead } from "./GroupHead.tsx";
+import { glanceLayout, groupLayout } from "./groupLayout.ts";
 import { groupsPicture } from "./groupPicture.ts";
-import { Axis } from "./Lanes.tsx";
+import type { GroupPicture } from "./groupPicture.ts";
+import type { TimeRange } from "./Lanes.tsx";
+import { OffsetLanes } from "./OffsetLanes.tsx";
 import type { GroupSpec } from "./spec.ts";
 
-const AXIS_EM = 1.6;
-/** The height of a group with three lanes. */
-const GROUP_EM = HEAD_EM + 3 * LANE_EM;
+/** During playback, the lines are redrawn at this interval of real time. */
+const REDRAW_US = 125_000;
+/** The least width of a group beside another. */
+const COLUMN_EM = 28;
+const GAP_EM = 0.9;
 
-/** The groups are stacked over one time axis, so that their rebalances can be compared. */
-export function GroupScene({ spec, before }: SceneProps<GroupSpec>): ReactNode {
-  const { width, height, text: em, small } = useSceneBox();
+interface GroupSceneProps extends Pick<SceneProps<GroupSpec>, "spec" | "before"> {
+  /** Draws only the worst partition, for the board, whose row has the group's name and totals. */
+  readonly isGlance?: boolean;
+}
+
+/** The groups share one time axis, so that they can be compared. */
+export function GroupScene({ spec, before, isGlance = false }: GroupSceneProps): ReactNode {
+  const box = useSceneBox();
+  const { text: em } = box;
   const topic = useView((state) => spec.topic ?? defaultTopic(state));
+  const world = useSampledWorld(REDRAW_US);
   const focus = spec.group === undefined ? { topic: topic ?? "" } : { group: spec.group };
-  const picture = usePicture((world) => groupsPicture(world, focus, before?.nowUs ?? null));
-  if (picture === null || picture.groups.length === 0)
+  const picture = world && groupsPicture(world, focus, before?.nowUs ?? null);
+  useDetails("lanes", picture?.wantedLanes.join(" ") || null);
+  const { groups = [], hasRecords = false } = picture ?? {};
+  const columnCount = hasRecords && groups.length > 1 && box.width >= 2 * COLUMN_EM * em ? 2 : 1;
+  const rowCount = Math.max(1, Math.ceil(groups.length / columnCount));
+  const width = (box.width - (columnCount - 1) * GAP_EM * em) / columnCount;
+  const height = (box.height - (rowCount - 1) * GAP_EM * em) / rowCount;
+  const cell = useMemo(() => ({ ...box, width, height }), [box, width, height]);
+  if (picture === null || groups.length === 0)
     return <EmptyScene words={`No consumer group reads ${topic ?? "a topic"} yet.`} />;
-  const { fromUs, toUs } = picture;
-  const room = height - AXIS_EM * em - MARGIN;
-  const groups = picture.groups.slice(0, Math.max(1, Math.floor(room / (GROUP_EM * em))));
-  const gap = Math.max(0, Math.min(2.4 * em, (room / groups.length - GROUP_EM * em) / 3));
-  const pitch = Math.min(
-    (room + gap) / groups.length,
-    (HEAD_EM + 3 + 5 * Math.max(1, groups[0]!.lanes.length)) * em + gap,
-  );
-  const top = MARGIN + (room + gap - pitch * groups.length) / 2;
-  const [left, right] = [(width > 40 * em ? 6.4 : 5.2) * em, width - 0.7 * em];
-  const xOf = scaleLinear([fromUs, toUs], [left, right]).clamp(true);
-  const axisY = top + pitch * groups.length - gap + 0.9 * em;
-  const parts = groups.map((group, at) => ({
-    group,
-    area: { x: MARGIN, y: top + at * pitch, width: width - 2 * MARGIN, height: pitch - gap },
-    xOf,
-  }));
   return (
-    <>
-      <Drawing label={"The reader of each partition over time"}>
-        {parts.map((part) => (
-          <Group key={part.group.name} {...part} />
+    <div className="scene-footed group-scene" style={{ gap: GAP_EM * em }}>
+      <SceneBoxContext value={cell}>
+        {groups.map((group, at) => (
+          <Group
+            key={group.name}
+            group={group}
+            range={picture.range}
+            isGlance={isGlance}
+            hasAxis={at >= groups.length - columnCount}
+          />
         ))}
-        <Label x={MARGIN + 0.5 * em} y={axisY} size={small} tone="quiet">
-          time
-        </Label>
-        <Axis xOf={xOf} y={axisY} />
-      </Drawing>
-      {parts.map((part) => (
-        <GroupFuture key={part.group.name} {...part} />
-      ))}
-    </>
+      </SceneBoxContext>
+    </div>
+  );
+}
+
+interface GroupProps {
+  readonly group: GroupPicture;
+  readonly range: TimeRange;
+  readonly hasAxis: boolean;
+  readonly isGlance: boolean;
+}
+
+/** A group's totals and members, above its partitions. */
+function Group({ group, range, hasAxis, isGlance }: GroupProps): ReactNode {
+  const box = useSceneBox();
+  const { name, title, status, totals, members, events } = group;
+  const { head, ...lanes } = (isGlance ? glanceLayout : groupLayout)(group, box);
+  return (
+    <div role="group" aria-label={`Group ${name}`} style={{ width: box.width }}>
+      {head && <GroupHead {...{ title, status, totals, members }} layout={head} />}
+      {lanes.lanes.length === 0 ? null : (
+        <OffsetLanes {...lanes} {...{ range, events, hasAxis }} followsPlayhead />
+      )}
+    </div>
   );
 }

@@ -1,6 +1,6 @@
 import { isEqual } from "@chronik/core/base";
 import type { OffsetLaneView, PeriodView } from "@chronik/core/view";
-import { sum } from "d3-array";
+import { maxIndex, sum } from "d3-array";
 import { scaleLinear } from "d3-scale";
 import { memo } from "react";
 import type { ReactNode } from "react";
@@ -54,6 +54,7 @@ export const EVENTS_EM = 1.6;
 export const AXIS_EM = 1.5;
 export const STRIP_EM = 1.6;
 const TITLE_EM = 1.7;
+const TITLE_WIDTH_EM = 34;
 const GAP_EM = 0.5;
 /** The height that an unfolded lane needs beside its lines. */
 export const PLOT_FRAME_EM: number = TITLE_EM + STRIP_EM + 2 * GAP_EM;
@@ -81,7 +82,18 @@ export const OffsetLanes = memo(function OffsetLanes(props: OffsetLanesProps): R
     const stripY = titled.isFolded ? y : end - (STRIP_EM - 0.2) * em;
     return { ...titled, y, strip: { x: 0, y: stripY, width, height: end - stripY } };
   });
-  const explained = lanes.findIndex(({ lane, isFolded }) => !isFolded && isHarmed(lane));
+  // Lines that rise from left to right leave room for the titles, and can have their height.
+  const isBelowTitles =
+    shapes.some(({ written }) =>
+      written.some(([atUs, offset]) => {
+        const isHigh = offset - offsets[0] > 0.8 * (offsets[1] - offsets[0]);
+        return isHigh && xOf(atUs) < TITLE_WIDTH_EM * em;
+      }),
+    ) || xOf(Math.min(...lanes.map(({ nowUs }) => nowUs))) < TITLE_WIDTH_EM * em;
+  const firsts = events?.filter(
+    ({ words }, at) => at === events.findIndex((one) => one.words.texts[0] === words.texts[0]),
+  );
+  const explained = maxIndex(lanes, ({ lane, isFolded }) => (isFolded ? -1 : harmOf(lane)));
   return (
     <div className="offset-lanes" style={{ height }}>
       <SceneBoxContext value={{ ...box, height }}>
@@ -90,7 +102,7 @@ export const OffsetLanes = memo(function OffsetLanes(props: OffsetLanesProps): R
           {events && <Events events={events} area={{ x: 0, y: 0, width, height: top }} xOf={xOf} />}
           {rows.map(({ lane, nowUs, title, isFolded, y, strip }, at) => {
             if (isFolded) return null;
-            const plotY = y + TITLE_EM * em;
+            const plotY = y + (isBelowTitles ? TITLE_EM : 0.7) * em;
             const plot = {
               x: xOf(0),
               y: plotY,
@@ -99,7 +111,7 @@ export const OffsetLanes = memo(function OffsetLanes(props: OffsetLanesProps): R
             };
             return (
               <g key={at}>
-                {events?.map(({ atUs, words }, index) => (
+                {firsts?.map(({ atUs, words }, index) => (
                   <path
                     key={index}
                     className={`offsets-event ${toneClass(words.tone)}`}
@@ -134,8 +146,12 @@ export const OffsetLanes = memo(function OffsetLanes(props: OffsetLanesProps): R
   );
 }, isEqual);
 
-const isHarmed = ({ repeatedCount, skippedCount, marks }: OffsetLaneView): boolean =>
-  repeatedCount + skippedCount + marks.length > 0;
+/** Ranks lanes by the rarest kind of harm that they show. */
+export const harmOf = ({ repeatedCount, skippedCount, marks }: OffsetLaneView): number =>
+  8 * Number(marks.some(({ kind }) => kind === "poison")) +
+  4 * Number(skippedCount > 0) +
+  2 * Number(repeatedCount > 0) +
+  Number(marks.length > 0);
 
 /** The ends of the axis. Folded lanes have their names on the left, and lines their values on the right. */
 function sidesOf({ width, text: em, small }: SceneBox, lanes: readonly TitledLane[]): number[] {

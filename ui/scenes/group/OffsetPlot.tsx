@@ -1,4 +1,4 @@
-import type { OffsetLaneView, OffsetPoint, StrokeView } from "@chronik/core/view";
+import type { OffsetLaneView, OffsetMarkView, OffsetPoint, StrokeView } from "@chronik/core/view";
 import { greatest } from "d3-array";
 import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
@@ -6,7 +6,7 @@ import { Label } from "../marks/Label.tsx";
 import type { Tone } from "../marks/paint.ts";
 import type { Area } from "../partition/layout.ts";
 import { useSceneBox } from "../sceneBox.ts";
-import { isJump, spread } from "./offsetShapes.ts";
+import { isJump, latestOf, since, spread } from "./offsetShapes.ts";
 import type { OffsetLine, OffsetShapes } from "./offsetShapes.ts";
 
 /** In pixels: the least distance between two rings or crosses, and the height below which a jump needs a callout. */
@@ -69,6 +69,7 @@ export function OffsetPlot(props: OffsetPlotProps): ReactNode {
       />
       <path className="offsets-failed" d={stamps(marksOf("commitFailed"), CROSS)} />
       <path className="offsets-poison" d={stamps(marksOf("poison"), DIAMOND)} />
+      <Lag {...props} />
       <EndLabels {...props} />
       <HarmLabels {...props} />
     </g>
@@ -78,8 +79,8 @@ export function OffsetPlot(props: OffsetPlotProps): ReactNode {
 const RING = "m-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0";
 const CROSS = "m-4 -16l8 8m0 -8l-8 8";
 const DIAMOND = "m0 -6l6 6l-6 6l-6 -6z";
-const BACK = "m-5.5 5h11l-5.5 9z";
-const FORWARD = "m0 5l5.5 9h-11z";
+const BACK = "m-7 6h14l-7 11z";
+const FORWARD = "m0 5l7 11h-14z";
 
 /** Keeps the last point in each column of the plot, so that the marks neither overlap nor jitter. */
 function apart(points: OffsetLine, xOf: OffsetPlotProps["xOf"]): OffsetLine {
@@ -98,7 +99,7 @@ interface Ending {
 
 /** The present value of each line, from the top down. */
 function endingsOf({ written, strokes, commits, deleted }: OffsetLaneView): readonly Ending[] {
-  const stroke = strokes.at(-1);
+  const stroke = latestOf(strokes);
   const lines: readonly (readonly [string, OffsetLine, Tone])[] = [
     ["written", written, "client"],
     ["processed", stroke?.points ?? [], stroke?.kind === "repeat" ? "bad" : "ink"],
@@ -121,10 +122,30 @@ function EndLabels({ lane, nowUs, area, xOf, yOf }: OffsetPlotProps): ReactNode 
     [area.y, area.y + area.height],
   );
   return endings.map(({ word, offset, tone }, at) => (
-    <Label key={word} x={xOf(nowUs) + 8} y={Math.round(ys[at]!)} size={small} tone={tone} isStrong>
+    <Label key={word} x={xOf(nowUs) + 9} y={Math.round(ys[at]!)} size={small} tone={tone} isStrong>
       {`${word} ${countText(offset)}`}
     </Label>
   ));
+}
+
+/** The bracket starts at the committed offset, whereas the shaded backlog starts at the processed one. */
+function Lag({ lane, nowUs, xOf, yOf }: OffsetPlotProps): ReactNode {
+  const { small } = useSceneBox();
+  const written = lane.written.at(-1)?.[1] ?? 0;
+  const processed = latestOf(lane.strokes)?.points.at(-1)![1] ?? written - lane.lag;
+  const [x, top, bottom] = [xOf(nowUs), yOf(written), yOf(written - lane.lag)];
+  if (bottom - top < small) return null;
+  const backlog = Math.min(bottom, yOf(processed)) - top;
+  return (
+    <>
+      <path className="offsets-lag" d={`M${x} ${top}h4V${bottom}h-4`} />
+      {backlog < 2.6 * small ? null : (
+        <Label x={x - 4} y={Math.round(top + 0.6 * backlog)} anchor="end" size={small} tone="ink">
+          {`lag ${countText(lane.lag)}`}
+        </Label>
+      )}
+    </>
+  );
 }
 
 const MARK_NAMES = { commitFailed: "commit failed", poison: "poison record" } as const;
@@ -136,13 +157,18 @@ function HarmLabels({ lane, shapes, area, xOf, yOf, isExplained }: OffsetPlotPro
   const jump = shapes.strokes.find(isJump);
   const within = [area.x, area.x + area.width] as const;
   if (!isExplained) return null;
+  const markY = ({ atUs, offset }: OffsetMarkView): number => {
+    const writtenY = yOf(since(shapes.written, atUs)[0]?.[1] ?? offset);
+    // A thin backlog has no room for the label, which then goes above the written line.
+    return (yOf(offset) - writtenY < 4 * small ? writtenY : yOf(offset)) - 12;
+  };
   const lowest = jump && greatest(jump.points, ([, offset]) => -offset)!;
   return (
     <>
       {mark && (
         <Label
           x={xOf(mark.atUs) - 8}
-          y={Math.round(yOf(mark.offset)) - 14}
+          y={Math.round(markY(mark))}
           anchor="end"
           within={within}
           size={small}
@@ -153,7 +179,7 @@ function HarmLabels({ lane, shapes, area, xOf, yOf, isExplained }: OffsetPlotPro
       )}
       {jump && lowest && yOf(lowest[1]) + 1.4 * small < area.y + area.height && (
         <Label
-          x={xOf(lowest[0]) + 9}
+          x={xOf(lowest[0]) + 10}
           y={Math.round(yOf(lowest[1]) + 0.9 * small)}
           within={within}
           size={small}

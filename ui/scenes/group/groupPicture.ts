@@ -1,20 +1,33 @@
-import type {
-  ClientView,
-  ExternalMemberView,
-  GroupView,
-  PeriodView,
-  WorldView,
-} from "@chronik/core/view";
+import type { ConsumptionView, WorldView } from "@chronik/core/view";
+import { countText } from "../../shared/countText.ts";
+import { topicOf } from "../../shared/partitionName.ts";
+import type { Tone } from "../marks/paint.ts";
 import { phrase } from "../partition/picture.ts";
 import type { Phrase } from "../partition/picture.ts";
+import type { LaneEvent, TimeRange } from "./Lanes.tsx";
+import { eventsOf, growingRange } from "./laneTimes.ts";
+import type { LaneMark } from "./laneTimes.ts";
+import {
+  crashedMember,
+  externalMember,
+  reportedMembers,
+  simulatedMember,
+  usesKip848,
+} from "./memberPicture.ts";
+import type { MemberPicture } from "./memberPicture.ts";
+import type { TitledLane } from "./OffsetLanes.tsx";
+import { ownerBars } from "./ownerBars.ts";
 
 /** One group, or the groups that read a topic. */
 export type GroupFocus = { readonly group: string } | { readonly topic: string };
 
 /** Groups over one span of time. */
 export interface GroupsPicture {
-  readonly fromUs: number;
-  readonly toUs: number;
+  readonly range: TimeRange;
+  /** Without records there are no lines to draw, and the strips of owners take their room. */
+  readonly hasRecords: boolean;
+  /** The partitions that have room for a strip, beyond those that the view selects. */
+  readonly wantedLanes: readonly string[];
   readonly groups: readonly GroupPicture[];
 }
 
@@ -22,27 +35,17 @@ export interface GroupPicture {
   readonly name: string;
   readonly title: Phrase;
   readonly status: Phrase;
+  /** Empty unless the picture has records. */
+  readonly totals: readonly Total[];
   readonly members: readonly MemberPicture[];
-  /** The consumers that joined, left or expired. */
-  readonly events: readonly { readonly atUs: number; readonly words: Phrase }[];
-  readonly lanes: readonly { readonly name: string; readonly spans: readonly Span[] }[];
+  /** The user's actions, and the consumers that joined, left or expired. */
+  readonly events: readonly LaneEvent[];
+  readonly lanes: readonly TitledLane[];
 }
 
-interface MemberPicture {
-  /** For example "c2". External members with the same client id are one client. */
-  readonly client: string;
-  readonly note: Phrase;
-  /** A crashed consumer has no commands. */
-  readonly isCrashed?: true;
-}
-
-/** A period in which a partition has one reader, or none. */
-export interface Span {
-  readonly fromUs: number;
-  readonly toUs: number;
-  readonly reader: string | null;
-  /** Set if the reader has no live partition leader to fetch from. */
-  readonly isLeaderless?: true;
+export interface Total {
+  readonly name: Phrase;
+  readonly value: Phrase;
 }
 
 /** The partitions that a simulated or external member reads from a given time on. */
@@ -51,14 +54,14 @@ interface Change {
   readonly member: string;
   readonly cause: string;
   readonly atUs: number;
-  readonly topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+  readonly topics: readonly { readonly topic: string }[];
 }
 
 const SECOND_US = 1_000_000;
-/** The precision of the labels. Between two ticks, the bars grow without a render. */
-const TICK_US = 100_000;
 const LEAD_US = 2 * SECOND_US;
-const SPAN_MAX_US = 18 * SECOND_US;
+/** Strips alone show only the latest rebalances, in which a pause lasts less than a second. */
+const STRIPS_SPAN_US = 18 * SECOND_US;
+const STRIPS_MAX = 12;
 
 /** `sinceUs` is when the step opened, or null in the Lab. */
 export function groupsPicture(
@@ -71,69 +74,33 @@ export function groupsPicture(
     all.filter(({ topics }) => topics.some((one) => one.topic === topic));
   const names = "group" in focus ? [focus.group] : readers(focus.topic).map(({ group }) => group);
   const changes = all.filter(({ group }) => names.includes(group));
-  const nowUs = Math.max(world.nowUs - (world.nowUs % TICK_US), changes.at(-1)?.atUs ?? 0);
-  const firstUs = Math.min(nowUs, sinceUs ?? changes[0]?.atUs ?? 0) - LEAD_US;
-  const startUs = Math.max(0, firstUs - (firstUs % SECOND_US));
-  const toUs = startUs + LEAD_US * Math.max(3, Math.ceil((nowUs - startUs) / LEAD_US));
-  const fromUs = Math.max(startUs, toUs - SPAN_MAX_US);
-  const groups = [...new Set(names)].toSorted().map((name): GroupPicture => {
+  const consumptions = (world.consumption ?? []).filter(({ group }) => names.includes(group));
+  const lanes = consumptions.flatMap((one) => one.lanes);
+  const hasRecords = lanes.some(({ written }) => (written.at(-1)?.[1] ?? 0) > 0);
+  const firstUs = Math.min(
+    changes[0]?.atUs ?? world.nowUs,
+    ...lanes.flatMap(({ owners }) => owners[0]?.fromUs ?? []),
+  );
+  const range = hasRecords
+    ? growingRange(Math.max(0, firstUs - SECOND_US), world.nowUs)
+    : stripsRange(sinceUs ?? firstUs, world.nowUs);
+  const groups = [...new Set(names)].toSorted().map((name) => {
     const own = changes.filter(({ group }) => group === name);
-    const topics = "topic" in focus ? [focus] : own.flatMap((change) => change.topics);
-    const consumers = world.clients.filter(({ group }) => group === name);
-    const external = world.external?.members.filter(({ group }) => group === name) ?? [];
-    const view = world.groups.find((one) => one.name === name);
-    const isIncremental =
-      view === undefined
-        ? consumers.some(usesKip848) || external.some(({ protocol }) => protocol === "consumer")
-        : view.protocol === "consumer";
-    const [long, short] = isIncremental
-      ? ["Consumer protocol (KIP-848)", "KIP-848"]
-      : ["Classic protocol", "Classic"];
-    const state = view?.state ?? "no coordinator";
-    const lanes = Object.values(world.partitions)
-      .filter(({ topic }) => topics.some((one) => one.topic === topic))
-      .map((one) => ({
-        name: one.name,
-        spans: spansOf(own, one, nowUs)
-          .flatMap((span) => splitAt(span, leaderlessIn(world.periods?.[one.name] ?? [])))
-          .filter((span) => span.toUs > fromUs),
-      }));
-    // The coordinator does not notice a crash, so the consumer stays a member until its session expires.
-    const crashed = own.filter(({ cause }) => cause === "crashed").map(({ member }) => member);
-    const crashedAs = (id: string): string | undefined =>
-      crashed.find((one) => id.startsWith(`${one}-`));
-    const expiries = (world.departures ?? []).flatMap(({ group, memberId, atUs }) => {
-      const member = group === name ? crashedAs(memberId) : undefined;
-      return member === undefined ? [] : { member, cause: "expired", atUs };
-    });
-    const members = [
-      ...(view?.members ?? []).flatMap(({ id }) => {
-        const client = crashedAs(id);
-        const note = phrase("bad", "crashed, still a member", "still a member", "a member");
-        return client === undefined ? [] : ({ client, note, isCrashed: true } as const);
-      }),
-      ...consumers.map((one) => simulatedMember(one, own, isIncremental)),
-      ...external.flatMap((one) => externalMember(one, world.clients) ?? []),
-    ];
-    return {
-      name,
-      title: phrase("ink", `${long}: group “${name}”`, `${short}: “${name}”`, short),
-      status: state === "stable" ? pausesOf(lanes) : phrase("warn", state),
-      members: own.length === 0 ? reportedMembers(view) : members,
-      events: [...own, ...expiries]
-        .toSorted((a, b) => a.atUs - b.atUs)
-        .flatMap(({ member, cause, atUs }) => {
-          const tone = ["crashed", "removed", "expired"].includes(cause) ? "bad" : "ink";
-          const long = cause === "expired" ? [`${member}’s session expired`] : [];
-          const words = phrase(tone, ...long, `${member} ${cause}`, cause);
-          return cause === "rebalanced" || atUs < fromUs ? [] : { atUs, words };
-        }),
-      lanes,
-    };
+    return groupPicture(world, name, own, { focus, range, hasRecords });
   });
   const isShown = ({ members, events }: GroupPicture): boolean =>
     "group" in focus || members.length + events.length > 0;
-  return { fromUs, toUs, groups: groups.filter(isShown) };
+  const topics = new Set(lanes.map(({ partition }) => topicOf(partition)));
+  const partitions = world.partitionNames.filter((name) => topics.has(topicOf(name)));
+  const wantedLanes = hasRecords || partitions.length > STRIPS_MAX ? [] : partitions;
+  return { range, hasRecords, wantedLanes, groups: groups.filter(isShown) };
+}
+
+function stripsRange(sinceUs: number, nowUs: number): TimeRange {
+  const firstUs = Math.min(nowUs, sinceUs) - LEAD_US;
+  const startUs = Math.max(0, firstUs - (firstUs % SECOND_US));
+  const toUs = startUs + LEAD_US * Math.max(3, Math.ceil((nowUs - startUs) / LEAD_US));
+  return [Math.max(startUs, toUs - STRIPS_SPAN_US), toUs];
 }
 
 function changesOf({ assignments = [], external }: WorldView): readonly Change[] {
@@ -145,105 +112,91 @@ function changesOf({ assignments = [], external }: WorldView): readonly Change[]
   ].toSorted((one, other) => one.atUs - other.atUs);
 }
 
-const usesKip848 = ({ groupProtocol }: ClientView): boolean => groupProtocol === "consumer";
+interface Setting extends Pick<GroupsPicture, "range" | "hasRecords"> {
+  readonly focus: GroupFocus;
+}
 
-export const isPause = ({ reader, isLeaderless }: Span): boolean =>
-  reader === null || isLeaderless === true;
+function groupPicture(
+  world: WorldView,
+  name: string,
+  changes: readonly Change[],
+  { focus, range, hasRecords }: Setting,
+): GroupPicture {
+  const { nowUs, clients } = world;
+  const consumers = clients.filter(({ group }) => group === name);
+  const external = world.external?.members.filter(({ group }) => group === name) ?? [];
+  const view = world.groups.find((one) => one.name === name);
+  const consumption = world.consumption?.find(({ group }) => group === name);
+  const isIncremental =
+    view === undefined
+      ? consumers.some(usesKip848) || external.some(({ protocol }) => protocol === "consumer")
+      : view.protocol === "consumer";
+  const [long, short] = isIncremental
+    ? ["Consumer protocol (KIP-848)", "KIP-848"]
+    : ["Classic protocol", "Classic"];
+  const state = view?.state ?? "no coordinator";
+  const lanes = (consumption?.lanes ?? [])
+    .filter(({ partition }) => "group" in focus || topicOf(partition) === focus.topic)
+    .map((lane) => ({ lane, nowUs, periods: world.periods?.[lane.partition] }));
+  const crashedAs = (id: string, atUs: number): string | undefined =>
+    changes.find(
+      (one) => one.cause === "crashed" && one.atUs <= atUs && id.startsWith(`${one.member}-`),
+    )?.member;
+  const expiries = (world.departures ?? []).flatMap(({ group, memberId, atUs }) => {
+    const member = group === name ? crashedAs(memberId, atUs) : undefined;
+    return member === undefined ? [] : { member, cause: "expired", atUs };
+  });
+  const crashed = new Set((view?.members ?? []).flatMap(({ id }) => crashedAs(id, nowUs) ?? []));
+  const members = [
+    ...[...crashed].filter((one) => !consumers.some(({ name }) => name === one)).map(crashedMember),
+    ...consumers.map((one) => simulatedMember(one, isIncremental, nowUs)),
+    ...external.flatMap((one) => externalMember(one, clients) ?? []),
+  ];
+  const marks = [...changes, ...expiries].filter(({ cause }) => cause !== "rebalanced").map(markOf);
+  return {
+    name,
+    title: phrase("ink", `${long}: group “${name}”`, `${short}: “${name}”`, short),
+    status: state === "stable" ? pausesOf(lanes, range) : phrase("warn", state),
+    totals: hasRecords && consumption !== undefined ? totalsOf(consumption) : [],
+    members: changes.length + members.length === 0 ? reportedMembers(view) : members,
+    events: eventsOf(world, range, marks),
+    lanes,
+  };
+}
 
-function pausesOf(lanes: GroupPicture["lanes"]): Phrase {
-  const count = lanes.filter(({ spans }) => spans.some(isPause)).length;
+function markOf({ member, cause, atUs }: Pick<Change, "member" | "cause" | "atUs">): LaneMark {
+  const tone = ["crashed", "left", "removed", "expired"].includes(cause) ? "bad" : "plain";
+  const label = cause === "expired" ? `${member}’s session expired` : `${member} ${cause}`;
+  return { atUs, subjects: [member], predicate: cause, label, tone };
+}
+
+/** The pauses can be counted only if every partition has a lane. */
+function pausesOf(lanes: readonly TitledLane[], [fromUs]: TimeRange): Phrase {
+  const count = lanes.filter(({ lane, periods = [], nowUs }) =>
+    ownerBars(lane.owners, periods, [fromUs, nowUs]).some(({ look }) => look === "waiting"),
+  ).length;
   const share = `${count} of ${lanes.length}`;
-  return count === 0
+  return count === 0 || lanes.some(({ lane }) => lane.similarCount > 0)
     ? phrase("quiet", "stable")
     : phrase("bad", `pauses in ${share} partitions`, `pauses in ${share}`);
 }
 
-function simulatedMember(
-  consumer: ClientView,
-  changes: readonly Change[],
-  isIncremental: boolean,
-): MemberPicture {
-  const { name: client, isStopping, state } = consumer;
-  const count = countOf(changes.findLast(({ member }) => member === client));
-  const saying = (note: Phrase): MemberPicture => ({ client, note });
-  if (isStopping) return saying(phrase("warn", "leaving"));
-  if (isIncremental && !usesKip848(consumer))
-    return saying(phrase("warn", "still classic", "classic"));
-  if (state === "failed") return saying(phrase("bad", "failed"));
-  if (count === 0) return saying(phrase("warn", state === "stable" ? "idle" : "waiting"));
-  return saying(phrase("quiet", readsText(count), "reading"));
-}
-
-/** Null once the member has left. One that has merely disconnected keeps its partitions until its session expires. */
-function externalMember(
-  { name, clientId, changes }: ExternalMemberView,
-  clients: readonly ClientView[],
-): MemberPicture | null {
-  const last = changes.at(-1);
-  if (last?.cause === "stopped" || last?.cause === "removed") return null;
-  const client = clients.find(({ kind, what }) => kind === "guest" && what === clientId)?.name;
-  if (client === undefined)
-    return { client: "", note: phrase("bad", `${name} disconnected`, name) };
-  return { client, note: phrase("quiet", `${name} ${readsText(countOf(last))}`, name) };
-}
-
-/** Broker processes report a group's members, but not their history. */
-const reportedMembers = (view: GroupView | undefined): readonly MemberPicture[] =>
-  (view?.members ?? []).map(({ id, clientId = id, assignment }) => ({
-    client: "",
-    note: phrase("quiet", `${clientId} ${readsText(assignment?.length ?? 0)}`, clientId),
-  }));
-
-const countOf = (change: Pick<Change, "topics"> | undefined): number =>
-  change?.topics.flatMap(({ partitions }) => partitions).length ?? 0;
-
-const readsText = (count: number): string =>
-  `reads ${count} ${count === 1 ? "partition" : "partitions"}`;
-
-/** An expelled member may not know it yet, so the reader is the one that got the partition last. */
-function spansOf(
-  changes: readonly Change[],
-  { topic, partition }: { readonly topic: string; readonly partition: number },
-  nowUs: number,
-): Span[] {
-  const readers = new Set<string>();
-  const starts: Omit<Span, "toUs">[] = [];
-  for (const { member, topics, atUs } of changes) {
-    if (topics.some((one) => one.topic === topic && one.partitions.includes(partition)))
-      readers.add(member);
-    else readers.delete(member);
-    const reader = [...readers].at(-1) ?? null;
-    if (reader !== (starts.at(-1)?.reader ?? null)) starts.push({ fromUs: atUs, reader });
-  }
-  return starts.map((start, at) => ({ ...start, toUs: starts[at + 1]?.fromUs ?? nowUs }));
-}
-
-type Outage = Pick<Span, "fromUs" | "toUs">;
-
-const lacksLeader = (period: PeriodView | undefined): boolean =>
-  period !== undefined && "reason" in period && ["leaderDown", "noLeader"].includes(period.reason);
-
-function leaderlessIn(periods: readonly PeriodView[]): readonly Outage[] {
-  const edges = periods.filter((one, at) => lacksLeader(one) !== lacksLeader(periods[at - 1]));
-  return edges.flatMap(({ fromUs }, at) =>
-    at % 2 === 0 ? { fromUs, toUs: edges[at + 1]?.fromUs ?? Infinity } : [],
-  );
-}
-
-/** Cuts a partition's outages out of the period in which a member was its reader. */
-function splitAt(span: Span, outages: readonly Outage[]): Span[] {
-  if (span.reader === null) return [span];
-  const parts: Span[] = [];
-  let { fromUs } = span;
-  for (const outage of outages) {
-    const gap = {
-      fromUs: Math.max(fromUs, outage.fromUs),
-      toUs: Math.min(span.toUs, outage.toUs),
-    };
-    if (gap.toUs <= gap.fromUs) continue;
-    if (fromUs < gap.fromUs) parts.push({ ...span, fromUs, toUs: gap.fromUs });
-    parts.push({ ...span, ...gap, isLeaderless: true });
-    fromUs = gap.toUs;
-  }
-  return parts.length > 0 && fromUs === span.toUs ? parts : [...parts, { ...span, fromUs }];
+function totalsOf(consumption: ConsumptionView): readonly Total[] {
+  const { lag, isLagRising, repeatedCount, skippedCount, longestPauseUs } = consumption;
+  const total = (names: readonly string[], tone: Tone, ...values: string[]): Total => ({
+    name: phrase("quiet", ...names),
+    value: phrase(tone, ...values),
+  });
+  const harm = (count: number, ...names: string[]): Total =>
+    consumption.isWorkKnown
+      ? total(names, count > 0 ? "bad" : "quiet", countText(count))
+      : total(names, "quiet", "unknown", "?");
+  return [
+    isLagRising
+      ? total(["Lag"], "warn", `${countText(lag)}, rising`, `${countText(lag)} ↑`)
+      : total(["Lag"], "quiet", countText(lag)),
+    harm(repeatedCount, "Processed twice", "Twice"),
+    harm(skippedCount, "Never processed", "Skipped"),
+    total(["Longest pause", "Pause"], "quiet", `${(longestPauseUs / SECOND_US).toFixed(1)} s`),
+  ];
 }

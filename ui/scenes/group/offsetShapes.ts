@@ -1,5 +1,5 @@
 import type { OffsetLaneView, OffsetPoint, StrokeView } from "@chronik/core/view";
-import { bisector, max, min } from "d3-array";
+import { bisector, greatest, max, min } from "d3-array";
 import type { TimeRange } from "./Lanes.tsx";
 
 /** The shapes of a lane's plot, in times and offsets. */
@@ -21,9 +21,15 @@ export interface OffsetShapes {
 
 const byTime = bisector(([atUs]: OffsetPoint) => atUs);
 
+/** A flat piece of a stroke that lasts this share of the drawn time is drawn as standing still. */
+const IDLE_SHARE = 1 / 50;
+
 export function offsetShapes(lane: OffsetLaneView, [fromUs, nowUs]: TimeRange): OffsetShapes {
   const whole = (line: OffsetLine): OffsetLine => since(heldUntil(line, nowUs), fromUs);
-  const strokes = lane.strokes
+  const pieces = lane.strokes
+    .flatMap((stroke) => splitAtRests(stroke, IDLE_SHARE * (nowUs - fromUs)))
+    .toSorted((one, other) => one.points[0]![0] - other.points[0]![0]);
+  const strokes = pieces
     .map((stroke) => ({ ...stroke, points: since(stroke.points, fromUs) }))
     .filter(({ points }) => points.length > 0);
   const guides = strokes.filter(isJump).flatMap(({ points }): OffsetLine[] => {
@@ -32,7 +38,8 @@ export function offsetShapes(lane: OffsetLaneView, [fromUs, nowUs]: TimeRange): 
     return commit === undefined ? [] : [since([commit, end], fromUs)];
   });
   const written = whole(lane.written);
-  const position = whole(lane.strokes.length === 0 ? lane.commits : positionOf(lane.strokes));
+  const known = pieces.length === 0 ? lane.commits : positionOf(pieces);
+  const position = whole([...startOf(lane, known[0]), ...known]);
   return {
     written,
     deleted: whole(lane.deleted),
@@ -46,14 +53,42 @@ export function offsetShapes(lane: OffsetLaneView, [fromUs, nowUs]: TimeRange): 
 
 export const isJump = ({ kind }: StrokeView): boolean => kind === "rewind" || kind === "skip";
 
-/** Follows the newest stroke, because a member that has left may still be working on an older one. */
+/** The stroke that ends last, which need not be the one that started last. */
+export const latestOf = (strokes: readonly StrokeView[]): StrokeView | undefined =>
+  greatest(strokes.toReversed(), ({ points }) => points.at(-1)![0]);
+
+/** A stroke rests while nobody reads, and continues after a repeat has caught up with it. */
+function splitAtRests(stroke: StrokeView, restUs: number): StrokeView[] {
+  const pieces: OffsetPoint[][] = [[]];
+  for (const point of stroke.points) {
+    const last = pieces.at(-1)!.at(-1);
+    if (last?.[1] === point[1] && point[0] - last[0] > restUs) pieces.push([]);
+    pieces.at(-1)!.push(point);
+  }
+  return pieces.map((points) => ({ ...stroke, points }));
+}
+
+/** Follows the newest stroke, and after its end an older one that is still going on. */
 function positionOf(strokes: readonly StrokeView[]): OffsetLine {
-  return strokes.flatMap(({ points }, at) => {
-    const nextUs = strokes[at + 1]?.points[0]?.[0];
+  let longest = strokes[0]!;
+  return strokes.flatMap((stroke, at) => {
+    longest = latestOf([longest, stroke])!;
+    const [endUs] = stroke.points.at(-1)!;
+    const points = [...stroke.points, ...longest.points.filter(([atUs]) => atUs > endUs)];
+    const nextUs = strokes[at + 1]?.points[0]![0];
     if (nextUs === undefined) return points;
-    const own = points.filter(([atUs]) => atUs <= nextUs);
-    return heldUntil(own, nextUs);
+    return heldUntil(
+      points.filter(([atUs]) => atUs <= nextUs),
+      nextUs,
+    );
   });
+}
+
+/** A partition has a backlog from its first owner on, even if that owner is busy elsewhere. */
+function startOf({ owners, written, lag }: OffsetLaneView, first?: OffsetPoint): OffsetLine {
+  const fromUs = owners[0]?.fromUs ?? Infinity;
+  if (fromUs >= (first?.[0] ?? Infinity)) return [];
+  return [[fromUs, first?.[1] ?? (written.at(-1)?.[1] ?? 0) - lag]];
 }
 
 function heldUntil(line: OffsetLine, toUs: number): OffsetLine {
@@ -61,8 +96,8 @@ function heldUntil(line: OffsetLine, toUs: number): OffsetLine {
   return last === undefined || last[0] >= toUs ? line : [...line, [toUs, last[1]]];
 }
 
-/** Cuts off the part of a line that is left of the axis. */
-function since(line: OffsetLine, fromUs: number): OffsetLine {
+/** Cuts off the part of a line before a time. */
+export function since(line: OffsetLine, fromUs: number): OffsetLine {
   const at = byTime.left(line, fromUs);
   const [before, after] = [line[at - 1], line[at]];
   if (before === undefined || after === undefined) return line.slice(at);
@@ -81,7 +116,7 @@ export function offsetRangeOf(all: readonly OffsetShapes[]): readonly [low: numb
 }
 
 const SPAN_MIN = 4;
-const GROWTH = 1.15;
+const GROWTH = 1.08;
 
 /** Moves labels apart by at least `gap`, keeping their order and their range. `ys` is sorted. */
 export function spread(

@@ -7,10 +7,11 @@ import { usePage } from "../../pageContext.ts";
 import { topicOf } from "../../shared/partitionName.ts";
 import { Axis, BAR_SHARE, Bars, Events, Future } from "../group/Lanes.tsx";
 import { Drawing } from "../marks/Drawing.tsx";
-import { Label, Span } from "../marks/Label.tsx";
+import { Fitting, Label, Span } from "../marks/Label.tsx";
 import type { Area } from "../partition/layout.ts";
 import { Fitted } from "../partition/parts.tsx";
 import { SceneBoxContext, useSceneBox } from "../sceneBox.ts";
+import { AcknowledgmentTimes } from "./AcknowledgmentTimes.tsx";
 import type { WritesPicture } from "./writesPicture.ts";
 
 const TITLE_EM = 1.7;
@@ -19,12 +20,22 @@ const AXIS_EM = 1.6;
 /** The height of everything but the lanes, and the least height of a lane. */
 export const FRAME_EM: number = TITLE_EM + EVENTS_EM + AXIS_EM;
 export const LANE_EM = 2.2;
+/** The further height that a lane wants for the times of its acknowledgments. */
+export const TIMES_EM = 1.8;
+/** A lower lane leaves them out. */
+const WITH_TIMES_EM = 3;
+
+/** The slowest acknowledgment in a picture, or 0 if it has none. */
+export const slowestIn = ({ lanes }: WritesPicture): number =>
+  Math.max(0, ...lanes.flatMap(({ acknowledgments }) => acknowledgments.map(([, us]) => us)));
 
 interface WritesLanesProps {
   readonly picture: WritesPicture;
   readonly title: string;
   /** The height of a lane. */
   readonly pitch: number;
+  /** The top of the scale of acknowledgment times, if several pictures share it. */
+  readonly slowestUs?: number;
   /** The time of lanes that do not follow the playhead. */
   readonly atUs?: number | undefined;
   /** The branch that the lanes show, unless it is the current one. */
@@ -33,7 +44,7 @@ interface WritesLanesProps {
 
 /** The lanes of one branch. They take the box's width, and the height that they need. */
 export const WritesLanes = memo(function WritesLanes(props: WritesLanesProps): ReactNode {
-  const { picture, title, pitch, atUs, branch } = props;
+  const { picture, title, pitch, atUs, branch, slowestUs = slowestIn(picture) } = props;
   const page = usePage();
   const box = useSceneBox();
   const { width, text: em } = box;
@@ -44,6 +55,7 @@ export const WritesLanes = memo(function WritesLanes(props: WritesLanesProps): R
   const lanesY = band.y + EVENTS_EM * em;
   const bottom = lanesY + lanes.length * pitch + 0.2 * em;
   const height = FRAME_EM * em + lanes.length * pitch;
+  const timesHeight = slowestUs > 0 && pitch >= WITH_TIMES_EM * em ? pitch / 2 - 0.2 * em : 0;
   const explain = (partition: string, fromUs: number): void => {
     if (branch !== undefined) page.dispatch({ kind: "switchBranch", name: branch });
     page.dispatch({ kind: "seek", atUs: fromUs });
@@ -54,11 +66,21 @@ export const WritesLanes = memo(function WritesLanes(props: WritesLanesProps): R
       <SceneBoxContext value={{ ...box, height }}>
         <Drawing label={`${title} with acks=all`}>
           <Label x={0} y={0.75 * em} width={width}>
-            <Span isStrong>{title}</Span> <Span tone="quiet">with acks=all</Span>
+            <Span isStrong>{title}</Span>{" "}
+            <Span tone="quiet">
+              <Fitting
+                texts={[
+                  ...(timesHeight > 0
+                    ? ["with acks=all, and the time that acknowledgments took"]
+                    : []),
+                  "with acks=all",
+                ]}
+              />
+            </Span>
           </Label>
           <rect className="lanes-band" {...band} height={bottom - band.y} rx={10} />
           <Events events={events} area={{ ...band, height: EVENTS_EM * em }} xOf={xOf} />
-          {lanes.map(({ name, partitions, drawn, bars }, at) => {
+          {lanes.map(({ name, partitions, drawn, bars, acknowledgments }, at) => {
             const area = {
               x: 0.6 * em,
               y: lanesY + at * pitch,
@@ -74,9 +96,15 @@ export const WritesLanes = memo(function WritesLanes(props: WritesLanesProps): R
                   members={partitions}
                   area={{ ...area, y: middle + 0.45 * em, height: 0.45 * em }}
                 />
+                {timesHeight === 0 ? null : (
+                  <AcknowledgmentTimes
+                    {...{ acknowledgments, slowestUs, xOf }}
+                    area={{ x: left, y: area.y, width: width - left, height: timesHeight - 2 }}
+                  />
+                )}
                 <Bars
                   bars={bars}
-                  area={area}
+                  area={{ ...area, y: area.y + timesHeight, height: area.height - timesHeight }}
                   xOf={xOf}
                   onSelect={({ fromUs }) => explain(drawn, fromUs)}
                 />

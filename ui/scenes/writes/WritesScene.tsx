@@ -3,7 +3,7 @@ import { useView } from "../../pageContext.ts";
 import { EmptyScene } from "../marks/EmptyScene.tsx";
 import { usePicture } from "../partition/usePicture.ts";
 import { useSceneBox } from "../sceneBox.ts";
-import { FRAME_EM, LANE_EM, WritesLanes } from "./WritesLanes.tsx";
+import { FRAME_EM, LANE_EM, slowestIn, TIMES_EM, WritesLanes } from "./WritesLanes.tsx";
 import { rangeOf, writesPicture } from "./writesPicture.ts";
 
 const LANE_MAX_EM = 3.6;
@@ -19,7 +19,8 @@ export function WritesScene(): ReactNode {
   if (picture === null || picture.lanes.length === 0)
     return <EmptyScene words="No topic takes writes yet." />;
   const fitting = Math.floor(room / picture.lanes.length);
-  const pitch = Math.max(LANE_EM * em, Math.min(LANE_MAX_EM * em, fitting));
+  const maxEm = LANE_MAX_EM + (slowestIn(picture) > 0 ? TIMES_EM : 0);
+  const pitch = Math.max(LANE_EM * em, Math.min(maxEm * em, fitting));
   return (
     <div className="scene-footed">
       <WritesLanes picture={picture} title="Writes" pitch={pitch} />

@@ -1,13 +1,14 @@
-import type { PeriodView, RejectionReason, RunMarkView, WorldView } from "@chronik/core/view";
+import type { PeriodView, RejectionReason, WorldView } from "@chronik/core/view";
 import { numberOf, topicOf } from "../../shared/partitionName.ts";
 import type { Bar, LaneEvent, TimeRange } from "../group/Lanes.tsx";
+import { eventsOf, growingRange } from "../group/laneTimes.ts";
 import { phrase } from "../partition/picture.ts";
 import type { Phrase } from "../partition/picture.ts";
 import { joinStalls } from "./joinStalls.ts";
 
 export type WrittenWorld = Pick<
   WorldView,
-  "nowUs" | "periods" | "partitionNames" | "nodes" | "run"
+  "nowUs" | "periods" | "partitionNames" | "nodes" | "run" | "acknowledgmentTimes"
 >;
 
 export interface WritesPicture {
@@ -24,7 +25,11 @@ export interface WritesLane {
   /** The partition whose periods are drawn: the one that took no writes for the longest. */
   readonly drawn: string;
   readonly bars: readonly Bar[];
+  /** The slowest acknowledgment of these partitions in each interval of the axis. */
+  readonly acknowledgments: readonly Acknowledgment[];
 }
+
+export type Acknowledgment = readonly [atUs: number, tookUs: number];
 
 interface History {
   readonly name: string;
@@ -37,19 +42,15 @@ const SECOND_US = 1_000_000;
 const TICK_US = 100_000;
 /** Brokers learn of a change at different times, so periods that start this close together count as the same. */
 const TOLERANCE_US = SECOND_US;
-/** Marks that are closer than this share of the axis have one tick. */
-const MARKS_APART = 1 / 40;
+const INTERVAL_COUNT = 64;
 
-/** The axis for these worlds. It grows in steps, so that the bars seldom move. */
+/** The axis for these worlds. */
 export function rangeOf(worlds: readonly WrittenWorld[]): TimeRange {
   const nowUs = Math.max(...worlds.map((world) => world.nowUs));
   const firstUs = worlds
     .flatMap(({ periods = {} }) => Object.values(periods))
     .reduce((least, [first]) => Math.min(least, first!.fromUs), nowUs);
-  const fromUs = firstUs - (firstUs % SECOND_US);
-  let stepUs = 2 * SECOND_US;
-  while (nowUs - fromUs > 8 * stepUs) stepUs *= 2;
-  return [fromUs, fromUs + stepUs * Math.max(3, Math.ceil((nowUs - fromUs) / stepUs))];
+  return growingRange(firstUs, nowUs);
 }
 
 /** Partitions with the same history share a lane. Beyond `laneCountMax`, so do other topics and less similar times. */
@@ -67,7 +68,13 @@ export function writesPicture(
   let groups = grouped(histories, toleranceUs, true);
   if (groups.length > laneCountMax) groups = grouped(histories, 2 * toleranceUs, true);
   if (groups.length > laneCountMax) groups = grouped(histories, 2 * toleranceUs, false);
-  const lanes = groups.map((group) => laneOf(group, partitions));
+  const lanes = groups.map((group) => ({
+    ...laneOf(group, partitions),
+    acknowledgments: slowestOf(
+      group.flatMap(({ name }) => world.acknowledgmentTimes?.[name] ?? []),
+      range,
+    ),
+  }));
   return { range, partitions, events: eventsOf(world, range), lanes };
 }
 
@@ -112,7 +119,19 @@ function grouped(
     .toSorted(([one], [other]) => longestFirst(one!, other!));
 }
 
-function laneOf(group: readonly History[], all: readonly string[]): WritesLane {
+function slowestOf(all: readonly Acknowledgment[], [fromUs, toUs]: TimeRange): Acknowledgment[] {
+  const slowest: (Acknowledgment | undefined)[] = [];
+  for (const one of all) {
+    const at = Math.floor((INTERVAL_COUNT * Math.max(0, one[0] - fromUs)) / (toUs - fromUs));
+    if (one[1] > (slowest[at]?.[1] ?? -1)) slowest[at] = one;
+  }
+  return slowest.filter((one) => one !== undefined);
+}
+
+function laneOf(
+  group: readonly History[],
+  all: readonly string[],
+): Omit<WritesLane, "acknowledgments"> {
   const names = new Set(group.map(({ name }) => name));
   const partitions = all.filter((name) => names.has(name));
   const { name: drawn, periods } = group[0]!;
@@ -181,28 +200,4 @@ function nameOf(names: readonly string[], all: readonly string[]): Phrase {
       ? [`${topic}, all ${count}`]
       : [`${topic} ${names.map(numberOf).join(", ")}`, `${topic}, ${count} of ${total}`];
   return phrase("ink", ...texts, `${topic} ×${count}`, ...counted);
-}
-
-/** The faults, and the restarts and repairs that ended them. */
-function eventsOf({ run, nodes }: WrittenWorld, [fromUs, toUs]: TimeRange): readonly LaneEvent[] {
-  const ticks: RunMarkView[][] = [];
-  for (const mark of run.marks) {
-    if (mark.kind === "election" || mark.atUs < fromUs) continue;
-    const last = ticks.at(-1);
-    if (last && mark.atUs - last[0]!.atUs < MARKS_APART * (toUs - fromUs)) last.push(mark);
-    else ticks.push([mark]);
-  }
-  return ticks.map((marks) => {
-    const { atUs, tone, predicate } = marks.find((one) => one.tone === "bad") ?? marks[0]!;
-    const same = marks.filter((one) => one.predicate === predicate);
-    const subjects = [...new Set(same.flatMap((one) => one.subjects))];
-    const rack = nodes[subjects[0] ?? ""]?.rack;
-    const isRack =
-      rack != null &&
-      subjects.length > 1 &&
-      Object.values(nodes).every((one) => (one.rack === rack) === subjects.includes(one.name));
-    const subject = isRack ? `rack ${rack}` : subjects.join(", ");
-    const label = `${subject} ${predicate}`.trim();
-    return { atUs, words: phrase(tone === "bad" ? "bad" : "quiet", label, subject || label) };
-  });
 }
