@@ -2,15 +2,16 @@
 import { parseArgs } from "node:util";
 import { parseSeeds } from "../options.ts";
 import { Findings } from "./oracle.ts";
-import { laneVisit, rackVisit, randomVisit, waitVisit } from "./visit.ts";
+import { consumerVisit, laneVisit, rackVisit, randomVisit, waitVisit } from "./visit.ts";
 import type { Played } from "./visit.ts";
 import { waitScript } from "./waitScripts.ts";
 
-const USAGE = `Usage: npm run truth -- --seeds A..B [--racks | --lanes | --waits] [--unchecked]
+const USAGE = `Usage: npm run truth -- --seeds A..B [--racks | --lanes | --waits | --consumers] [--unchecked]
 Checks the headlines and answers of random runs against the nodes and the network. Exit code 1 if one is false.
 With --racks, the clusters have racks, which fail as one.
 With --lanes, shorter runs with racks also compare the lanes of the Writes scene with real writes.
 With --waits, each run has one request among a few faults, and replays check the cause that an answer names for its wait.
+With --consumers, groups of consumers work, crash and restart, and their counts and lines are checked too.
 With --unchecked, also lists the sentences that have no checked claim, the most frequent first.`;
 
 const { values } = parseArgs({
@@ -19,6 +20,7 @@ const { values } = parseArgs({
     racks: { type: "boolean" },
     lanes: { type: "boolean" },
     waits: { type: "boolean" },
+    consumers: { type: "boolean" },
     unchecked: { type: "boolean" },
     help: { type: "boolean" },
   },
@@ -30,7 +32,9 @@ if (values.help) {
 const { first, last } = parseSeeds(values.seeds ?? "", USAGE);
 const withWait = (seed: number): Played => waitVisit(`seed ${seed}`, waitScript(seed));
 const withRacks = values.lanes ? laneVisit : values.racks ? rackVisit : null;
-const visitOf = values.waits ? withWait : (withRacks ?? randomVisit);
+const visitOf = values.waits
+  ? withWait
+  : (withRacks ?? (values.consumers ? consumerVisit : randomVisit));
 const findings = new Findings();
 for (let seed = first; seed <= last; seed++) {
   const known = findings.flags.length;

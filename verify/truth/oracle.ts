@@ -84,7 +84,7 @@ export class Findings {
   /** How many causes of a wait were checked by replays. */
   waitCount = 0;
 
-  add({ visit, texts, hasPlainFaults, hasLanes, hasFewFaults }: Played): void {
+  add({ visit, texts, hasPlainFaults, hasLanes, hasFewFaults, hasConsumers }: Played): void {
     const [seen, flagged] = [new Set<string>(), new Set<string>()];
     const chains = new Map<string, Shown>();
     const flag = ({ source, text }: Shown, problem: string): void => {
@@ -98,6 +98,9 @@ export class Findings {
       });
     };
     for (const shown of texts) {
+      if (hasConsumers && shown.source === "headline")
+        for (const problem of visit.consumption())
+          flag({ ...shown, text: problem }, "a false count or line");
       const key = `${shown.time} ${shown.text}`;
       // A step is a record, so its verdict cannot change.
       if (shown.source === "step" && seen.has(key)) continue;

@@ -15,10 +15,13 @@ import { Replay } from "../../src/session/replay.ts";
 import type { ActionRole } from "../../src/share/script.ts";
 import { everySecond, inject, SECOND_US } from "../explore/profiles/long/script.ts";
 import type { Moves } from "../explore/profiles/long/script.ts";
+import { CONSUMER_MOVES, consumerSetup } from "./consumers/consumerMoves.ts";
+import { consumptionProblems } from "./consumers/consumptionProblems.ts";
 import { checkLanes } from "./lanes.ts";
 import type { CheckedLane } from "./lanes.ts";
 import type { WaitScript } from "./waitScripts.ts";
 import { Visitor } from "./visitor.ts";
+import { Ground } from "./ground.ts";
 import type { Observed } from "./ground.ts";
 import {
   FAULT_MOVES,
@@ -96,7 +99,12 @@ class Visit {
           this.#note(withRoleLoop(one));
           hooks.onEvent?.(one);
         };
-        this.#visitor = new Visitor(empty, { ...hooks, onEvent, checkers: false });
+        this.#visitor = new Visitor(empty, {
+          ...hooks,
+          onEvent,
+          checkers: false,
+          keepHistory: true,
+        });
         return this.#visitor.world;
       },
       followed,
@@ -182,6 +190,11 @@ class Visit {
     return checkLanes(this.#visitor.world.run, nowUs, periods);
   }
 
+  /** Checks the counts and lines of the groups that the page last showed. */
+  consumption(): Iterable<string> {
+    return consumptionProblems(this.#replay.view(), new Ground(this.observed));
+  }
+
   #note(one: WorldEvent): void {
     this.events.push(one);
     const { kind } = one.event;
@@ -200,11 +213,14 @@ export interface Played {
   readonly hasPlainFaults?: boolean;
   /** Whether the run accepts the connections with which its lanes are checked. */
   readonly hasLanes?: boolean;
+  /** Whether its groups have only simulated consumers, and its partitions lose no committed record. */
+  readonly hasConsumers?: boolean;
   /** Whether the run is short and has few faults, so that a replay without one of them shows its effect. */
   readonly hasFewFaults?: boolean;
 }
 
 const ACTION_COUNT = 30;
+const CONSUMER_ACTION_COUNT = 8;
 
 /** Pairs of a node count and a controller count. */
 const SHAPES = [
@@ -288,6 +304,26 @@ export function laneVisit(seed: number): Played {
   const visit = new Visit(`seed ${seed} (lanes)`, run, null, asSetup(run));
   const texts = wander(visit, { run, endsAtUs }, LANE_MOVES, false, ACTION_COUNT / 3);
   return { visit, texts, hasLanes: true };
+}
+
+/** A run in which consumers are started, slowed, crashed and reset. */
+export function consumerVisit(seed: number): Played {
+  const { run, endsAtUs } = scriptedRun(consumerSetup(splitChance(seed, "episodes", 2, 0)));
+  const visit = new Visit(`seed ${seed} (consumers)`, { ...run, seed }, null, asSetup(run));
+  function* texts(): Generator<Shown> {
+    const { visitor } = visit;
+    visit.reach(run.actions, endsAtUs);
+    for (let left = CONSUMER_ACTION_COUNT; left > 0; left--) {
+      const taken = visitor.world.run.actions.length;
+      while (visitor.world.run.actions.length === taken) inject(visitor, CONSUMER_MOVES);
+      // Sessions, deadlines and trends take seconds.
+      for (let looks = visitor.chance.between(1, 4); looks > 0; looks--) {
+        visit.wait(visitor.chance.below(4 * SECOND_US));
+        yield* visit.page(1);
+      }
+    }
+  }
+  return { visit, texts: texts(), hasConsumers: true };
 }
 
 /** Takes random actions after the setup, and looks at the page after each. */

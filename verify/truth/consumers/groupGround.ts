@@ -1,0 +1,189 @@
+/** What a group has done, recounted record by record from the clients' own history, and never from the ledger. */
+import { groupBy } from "../../../core/base/maps.ts";
+import type { ConsumerProbe } from "../../../core/clients/clientProbe.ts";
+import type { AssignmentChange, ProcessedRun } from "../../../core/clients/history.ts";
+import { ANY_NODE, nameOf } from "../ground.ts";
+import type { EventOf, Ground } from "../ground.ts";
+
+export type Timed = readonly [atUs: number, offset: number];
+
+/** One application's work on one record. */
+export interface Processing {
+  readonly offset: number;
+  readonly run: ProcessedRun;
+  readonly isRepeat: boolean;
+}
+
+/** One group in one partition. The runs of this oracle lose no committed record, so an offset identifies a record. */
+export class LaneGround {
+  readonly name: string;
+  readonly runs: readonly ProcessedRun[];
+  readonly processings: readonly Processing[];
+  /** As the coordinators have accepted them. */
+  readonly commits: readonly Timed[];
+  readonly #advances: readonly EventOf<"highWatermarkAdvanced">[];
+  readonly #batches: readonly EventOf<"recordsAppended">["event"][];
+  readonly #g: Ground;
+  readonly #group: string;
+  readonly #isOwn: (one: { group: string | null; topic: string; partition: number }) => boolean;
+
+  constructor(g: Ground, group: string, name: string) {
+    [this.#g, this.#group, this.name] = [g.anyTime, group, name];
+    this.#isOwn = (one) => one.group === group && nameOf(one) === name;
+    this.runs = g.world.history.processed!.filter(this.#isOwn);
+    const isHere = (one: { topic: string; partition: number }): boolean => nameOf(one) === name;
+    this.#advances = this.#g.find(ANY_NODE, "highWatermarkAdvanced", isHere);
+    this.#batches = this.#g.find(ANY_NODE, "recordsAppended", isHere).map(({ event }) => event);
+    const seen = new Set<number>();
+    this.processings = this.runs.flatMap((run) =>
+      (run.poison === "skip" ? [] : run.values).map((_, at) => {
+        const offset = run.firstOffset + at;
+        return { offset, run, isRepeat: seen.size === seen.add(offset).size };
+      }),
+    );
+    this.commits = this.#g
+      .find(ANY_NODE, "offsetsCommitted", { groupId: group, errorCode: 0 })
+      .flatMap(({ atUs, event }) =>
+        event.offsets
+          .filter((one) => nameOf(one) === name)
+          .map((one): Timed => [atUs, one.committedOffset]),
+      );
+  }
+
+  get repeated(): ReadonlySet<number> {
+    return new Set(this.processings.filter(({ isRepeat }) => isRepeat).map(({ offset }) => offset));
+  }
+
+  get seeks(): readonly number[] {
+    return this.#g.world.history.seeks.filter(this.#isOwn).map(({ offset }) => offset);
+  }
+
+  /** The high watermark at a time. */
+  writtenAt(atUs: number): number {
+    return this.#advances.reduce(
+      (max, one) => (one.atUs <= atUs ? Math.max(max, one.event.to) : max),
+      0,
+    );
+  }
+
+  get lag(): number {
+    const committed = this.commits.at(-1)?.[1] ?? this.seeks[0] ?? Infinity;
+    return Math.max(0, this.writtenAt(Infinity) - committed);
+  }
+
+  /**
+   * The unprocessed records that the group has certainly passed, and those that it may have. They differ by the records that
+   * nobody has acknowledged, that compaction may have removed, or to which the group may come back.
+   */
+  skipped(isCompacted: boolean): {
+    readonly certain: readonly number[];
+    readonly possible: readonly number[];
+  } {
+    const { history } = this.#g.world;
+    const { seeks, runs, commits } = this;
+    const done = new Set(this.processings.map(({ offset }) => offset));
+    const marks = [...seeks, ...commits.map(([, offset]) => offset)];
+    const ends = runs.map(({ firstOffset, values }) => firstOffset + values.length);
+    const pending = this.#pending();
+    const wasReset = history.commits.some((one) => one.isReset && this.#isOwn(one));
+    const isGap = (offset: number): boolean =>
+      runs.some(({ fromOffset, firstOffset }) => fromOffset <= offset && offset < firstOffset) ||
+      this.#isHidden(offset);
+    const from = this.#isAdded ? 0 : Math.min(...marks);
+    const possible = range(from, Math.max(...marks, ...ends)).filter(
+      (offset) => !done.has(offset) && !isGap(offset) && (wasReset || !pending.includes(offset)),
+    );
+    const end = Math.min(commits.at(-1)?.[1] ?? 0, ...pending);
+    const stored = history.acknowledged.filter((one) => nameOf(one) === this.name);
+    const certain = (isCompacted ? [] : stored)
+      .map(({ offset }) => offset)
+      .filter((offset) => !done.has(offset) && offset >= (seeks[0] ?? Infinity) && offset < end);
+    return { certain, possible };
+  }
+
+  /** The members that have the partition at a time. There are two while one has not learned that it was removed. */
+  ownersAt(atUs: number): readonly string[] {
+    const changes = this.#changes.filter((one) => one.atUs <= atUs);
+    return [...groupBy(changes, ({ client }) => client)]
+      .filter(([, own]) => this.#isIn(own.at(-1)!))
+      .map(([client]) => `c${client}`);
+  }
+
+  get longestPauseUs(): number {
+    const first = this.#changes.findIndex((one) => this.#isIn(one));
+    const times = first < 0 ? [] : this.#changes.slice(first).map(({ atUs }) => atUs);
+    let [longestUs, sinceUs] = [0, Infinity];
+    for (const atUs of times) {
+      longestUs = Math.max(longestUs, atUs - sinceUs);
+      sinceUs = this.ownersAt(atUs).length > 0 ? Infinity : Math.min(sinceUs, atUs);
+    }
+    return Math.max(longestUs, this.#g.world.nowUs - sinceUs);
+  }
+
+  get #changes(): readonly AssignmentChange[] {
+    return this.#g.world.history.assignments!.filter(({ group }) => group === this.#group);
+  }
+
+  #isIn({ topic, partitions }: AssignmentChange): boolean {
+    return partitions.some((partition) => nameOf({ topic, partition }) === this.name);
+  }
+
+  /** Whether the partition may be younger than the group. */
+  get #isAdded(): boolean {
+    return this.#g.world.run.actions.some(
+      (one) => one.kind === "admin" && one.command.kind === "createPartitions",
+    );
+  }
+
+  /** The offsets that members are working on, or will read next. */
+  #pending(): readonly number[] {
+    return membersOf(this.#g, this.#group).flatMap(({ topic, poll, assigned }) =>
+      [
+        ...(poll?.records.slice(poll.doneCount) ?? []),
+        ...assigned.map(({ partition, position }) => ({ partition, offset: position })),
+      ]
+        .filter(
+          ({ partition, offset }) => offset >= 0 && nameOf({ topic, partition }) === this.name,
+        )
+        .map(({ offset }) => offset),
+    );
+  }
+
+  /** Whether the offset holds a marker, or a record whose transaction was aborted. */
+  #isHidden(offset: number): boolean {
+    const batches = this.#batches;
+    const own = batches.findLast(
+      (one) => one.baseOffset <= offset && offset <= one.lastOffset,
+    )?.transaction;
+    if (own?.part !== "data") return own !== undefined;
+    const end = batches.find(
+      ({ baseOffset, transaction }) =>
+        baseOffset > offset &&
+        transaction?.producerId === own.producerId &&
+        transaction.part !== "data",
+    );
+    return end?.transaction!.part === "abort";
+  }
+}
+
+const range = (from: number, to: number): number[] =>
+  Array.from({ length: Math.max(0, to - from) }, (_, at) => from + at);
+
+export const membersOf = (g: Ground, group: string): readonly ConsumerProbe[] =>
+  g.world.clients.flatMap((one) => (one.kind === "consumer" && one.group === group ? one : []));
+
+/** The partitions that a group has been assigned, or has offsets for. */
+export function lanesOf(g: Ground, group: string): readonly LaneGround[] {
+  const { assignments = [] } = g.world.history;
+  const assigned = assignments
+    .filter((one) => one.group === group)
+    .flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
+  const committed = g.anyTime
+    .find(ANY_NODE, "offsetsCommitted", { groupId: group, errorCode: 0 })
+    .flatMap(({ event }) => event.offsets);
+  const names = new Set([...assigned, ...committed].map(nameOf));
+  return [...names].map((name) => new LaneGround(g, group, name));
+}
+
+export const hasCompaction = ({ world }: Ground): boolean =>
+  world.run.actions.some((one) => one.kind === "createTopic" && one.configs?.includes("compact"));
