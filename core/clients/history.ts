@@ -316,4 +316,6 @@ export interface History {
   readonly transactions?: readonly TransactionRecord[];
   /** The number of a client's acknowledged records in a partition, including those that a bounded history dropped. */
   acknowledgedCount?(client: number, topic: string, partition: number): number;
+  /** Whether a bounded history has dropped any of a client's acknowledged or processed records. */
+  hasForgottenRecords?(client: number): boolean;
 }

@@ -57,6 +57,7 @@ export class HistoryLog implements History {
   readonly unacknowledged: UnacknowledgedRecord[] = [];
   readonly reads: ReadRun[] = [];
   readonly #processed: ProcessedRun[] = [];
+  readonly #forgottenClients = new Set<number>();
   readonly seeks: Seek[] = [];
   readonly assignments: AssignmentChange[] = [];
   readonly commits: CommittedOffset[] = [];
@@ -223,8 +224,14 @@ export class HistoryLog implements History {
     return this.#acknowledgedEnds.get(key) ?? 0;
   }
 
+  hasForgottenRecords(client: number): boolean {
+    return this.#forgottenClients.has(client);
+  }
+
   #forget(): void {
     if (this.#keepsAll) return;
+    for (const list of [this.#acknowledged, this.#processed])
+      for (const { client } of list.slice(0, -OTHERS_KEPT)) this.#forgottenClients.add(client);
     const { unacknowledged, reads, seeks, commits, staleReads, transactions } = this;
     for (const list of [
       this.#acknowledged,

@@ -57,7 +57,10 @@ export const FURTHER_TESTS = [
   [["core/metadata"], ["core/broker"]],
   [["core/courses", "core/starters", "core/host/raftCheck", "core/raftCheck"], ["verify/nodes"]],
   [["core/workshop"], ["scripts/build/workshop", "src/workshop"]],
-  [["e2e/cluster.ts", "e2e/fixture", "docs/playwright.md"], specs("fixture results waiting")],
+  [
+    ["e2e/cluster.ts", "e2e/fixture", "docs/playwright.md"],
+    specs("fixture programs results waiting"),
+  ],
   [["e2e/course.ts", "e2e/lessonAudit.ts"], specs("course exercises")],
   [["index.html", "vite.config.ts", "src/serviceWorker.ts"], specs("loading opening origin")],
   [["src/app", "src/navigation"], specs("journeys badInput")],

@@ -37,6 +37,7 @@ import { createOpenRun } from "./openRun.ts";
 import type { OpenRun } from "./openRun.ts";
 import { ScriptPlayer } from "../script/scriptPlayer.ts";
 import { servePeriods } from "./periods.ts";
+import { Programs } from "./programs.ts";
 import { Selector } from "./selector.ts";
 
 export interface RunnerHost {
@@ -80,6 +81,7 @@ export class Runner {
   readonly #host: RunnerHost;
   readonly #explanations: Explanations;
   readonly #messages: Messages;
+  readonly #programs: Programs;
   #port: SessionPort;
   #live: NonNullable<Loaded["live"]> | null = null;
   #run: OpenRun | null = null;
@@ -104,6 +106,7 @@ export class Runner {
     this.scripts = this.#createScriptPlayer(isIdle);
     this.#messages = new Messages(store, player, isIdle);
     this.#explanations = new Explanations(store, player, { isIdle, isLive: () => !!this.#live });
+    this.#programs = new Programs(host, player, isIdle);
     servePeriods(store);
     const showFrame: LiveRunHost["showFrame"] = (frame, world) =>
       this.#frameArrived(frame, world, null);
@@ -356,6 +359,7 @@ export class Runner {
     run.lessonSlides?.frameArrived(frame);
     this.#explanations.frameArrived(frame);
     this.#messages.frameArrived(frame);
+    this.#programs.frameArrived(frame);
     const state = this.#workerState();
     if (state === "booting" || state === "opening") this.#openingFrameArrived(run, frame, world);
     if (frame.isFull && !wasFull) this.#reportFull(frame);

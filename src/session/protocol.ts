@@ -14,6 +14,7 @@ import type { Cue, CuedPosition } from "../lessons/play/cue.ts";
 import type { Attempt } from "../lessons/play/referee.ts";
 import type { RunPoint } from "../lessons/play/rehearsal.ts";
 import type { ScriptedAction } from "../share/script.ts";
+import type { HistoryAnswer, HistoryQuery } from "./historyQuery.ts";
 import type { WorldPatch } from "./patch.ts";
 
 /** A request from the page to the session. The session responds with a frame. */
@@ -66,6 +67,8 @@ export type Command =
     }
   /** Describes a message in the next frame. With `previews`, one in flight is delivered in a copy of the world. */
   | { readonly kind: "describe"; readonly message: number; readonly previews: boolean }
+  /** Answers a query about the clients' history up to the playhead in the next frame. */
+  | { readonly kind: "query"; readonly query: HistoryQuery }
   /** Starts a new branch at the playhead without an action. Only valid in the past. */
   | { readonly kind: "fork" }
   /** Undoes the branch's last action. */
@@ -167,6 +170,8 @@ export interface Frame {
   readonly explanation?: Explanation | undefined;
   /** The response to a "describe" command; null if there is no such message. */
   readonly message?: MessageView | null | undefined;
+  /** The response to a "query" command. */
+  readonly answer?: HistoryAnswer;
   /** After an "act" command on a message, that message's ID, which the run does not record. */
   readonly actedMessage?: number | undefined;
   /** The motion of the step that has led to this frame. */

@@ -21,6 +21,8 @@ import type {
 } from "@chronik/core/view";
 import { createBaseWorld } from "./createWorld.ts";
 import type { CreateWorld } from "./createWorld.ts";
+import { queryHistory } from "./historyQuery.ts";
+import type { HistoryAnswer, HistoryQuery } from "./historyQuery.ts";
 import type { Picture } from "./keyframes.ts";
 import { BUDGET_BYTES, MemoryMeter } from "./memoryBudget.ts";
 import type { ActionRole, Roles } from "../share/script.ts";
@@ -149,6 +151,10 @@ export class Replay {
 
   flights(): readonly Flight[] {
     return this.#world.flights();
+  }
+
+  query(query: HistoryQuery): HistoryAnswer {
+    return queryHistory(this.#world, query);
   }
 
   get halted(): boolean {

@@ -1,82 +1,142 @@
-import { formatSeconds, isEqual, racksOf } from "@chronik/core/base";
-import type { Action } from "@chronik/core/sim";
+import { formatSeconds, isEqual } from "@chronik/core/base";
 import { changedOptions } from "@chronik/core/sim/actions";
 import { pageOptions } from "@chronik/core/sim/base";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
-import type { PartitionView } from "@chronik/core/view";
+import type { PartitionView, WorldView } from "@chronik/core/view";
+import { formatLink } from "./link.ts";
+import type { Parsed } from "./parsed.ts";
+import { callOf, literal } from "./playwrightCalls.ts";
 import type { Moment, SharedRun } from "./sharedRun.ts";
 
-/** Keeps the generated test short. */
+/** These keep the generated test short. */
 const PARTITIONS_MAX = 6;
+const CALLS_MAX = 40;
 
 /** The times at which the fixture creates a new cluster's topics, and pauses it. */
 const TOPICS_AT_US = 2_000_000;
 const OPENS_AT_US = 5_000_000;
 
-const RACK_METHODS: Partial<Record<Action["kind"], string>> = {
-  powerCut: "killRack",
-  powerOn: "restartRack",
-  cut: "cutRack",
-  heal: "healRack",
-};
-
-const json = (value: unknown): string => JSON.stringify(value);
-
 /**
  * Generates a test that reaches this run and asserts its current state, using the fixture in `docs/playwright.md`.
- * Untrusted text is escaped as JSON strings.
+ * The last actions become calls, as far as the fixture has them, and the test opens the run before those.
  */
-export function playwrightScenario(address: string, moment: Moment): string {
+export async function playwrightScenario(moment: Moment): Promise<Parsed<string>> {
   const { shared, world, title } = moment;
+  const hasCalls =
+    moment.skipped.length === 0 &&
+    world.raft.followed === undefined &&
+    shared.viewAtUs <= RUN_FOR_MAX_US;
+  const calls = hasCalls ? lastCalls(moment) : [];
+  const named = hasCalls ? (scenarioStart(shared) ?? clusterStart(shared)) : null;
+  const start = await startOf(shared, named, calls);
+  if (!start.ok) return start;
+  const lines = [
+    ...stepsFrom(start.value, calls, shared),
+    `expect(await cluster.hash()).toBe(${literal(shared.origin.traceHash)});`,
+    ...assertions(world),
+  ];
+  const value = `import { expect, test } from "@chronik/core/playwright";
+
+test(${literal(`${title}, ${formatSeconds(world.nowUs)}`)}, async ({ cluster }) => {
+  ${lines.join("\n  ")}
+});
+`;
+  return { ok: true, value };
+}
+
+function assertions(world: WorldView): readonly string[] {
   const { leader, term } = world.summary;
+  const matches = (method: string, name: string, state: object): string =>
+    `expect(await cluster.${method}(${literal(name)})).toMatchObject(${literal(state)});`;
   // The partitions that have lost replicas say most about a run.
   const partitions = world.partitionNames
     .flatMap((name) => world.partitions[name] ?? [])
     .sort((a, b) => harmOf(b) - harmOf(a))
     .slice(0, PARTITIONS_MAX);
-  const lines = [
-    ...(stepsTo(moment) ?? [`await cluster.open(${json(address)});`]),
-    `expect(await cluster.hash()).toBe(${json(shared.origin.traceHash)});`,
+  return [
     ...(leader === null
       ? []
-      : [`expect(await cluster.leader()).toEqual({ name: ${json(leader)}, term: ${term} });`]),
-    ...partitions.map(
-      ({ name, leader: led, isr }) =>
-        `expect(await cluster.partitionState(${json(name)})).toMatchObject({ leader: ${json(led)}, isr: ${json(isr.toSorted())} });`,
+      : [`expect(await cluster.leader()).toEqual(${literal({ name: leader, term })});`]),
+    ...partitions.map(({ name, leader: led, isr }) =>
+      matches("partitionState", name, { leader: led, isr: isr.toSorted() }),
+    ),
+    ...(world.consumption ?? []).map(({ group, lag, isWorkKnown, repeatedCount, skippedCount }) =>
+      matches("groupState", group, {
+        lag,
+        ...(isWorkKnown && { processedTwice: repeatedCount, neverProcessed: skippedCount }),
+      }),
     ),
   ];
-  return `import { expect, test } from "@chronik/core/playwright";
-
-test(${json(`${title}, ${formatSeconds(world.nowUs)}`)}, async ({ cluster }) => {
-  ${lines.join("\n  ")}
-});
-`;
 }
 
 const harmOf = ({ offline, belowMinIsr, underReplicated }: PartitionView): number =>
   [offline, belowMinIsr, underReplicated].filter(Boolean).length;
 
-/** The fixture's calls that repeat the run exactly; null unless the user has acted only on racks. */
-function stepsTo({ shared, world, skipped }: Moment): readonly string[] | null {
-  if (skipped.length > 0 || world.raft.followed !== undefined) return null;
-  const start = scenarioStart(shared) ?? clusterStart(shared);
-  if (start === null) return null;
-  const racks = racksOf(Object.values(world.nodes));
+interface Call {
+  /** The position of its action in the run. */
+  readonly index: number;
+  readonly atUs: number;
+  readonly text: string;
+}
+
+/** The calls for the longest end of the run that the fixture can repeat exactly. */
+function lastCalls({ shared, world }: Moment): readonly Call[] {
+  const { run, viewAtUs } = shared;
+  const firstIndex = Math.max(scriptedCount(shared), run.actions.length - CALLS_MAX);
+  const calls: Call[] = [];
+  for (let index = run.actions.length - 1; index >= firstIndex; index--) {
+    const action = run.actions[index]!;
+    const text = callOf(action, run.actions.slice(0, index), world);
+    if (text === null || action.atUs > viewAtUs) break;
+    calls.unshift({ index, atUs: action.atUs, text });
+  }
+  return calls;
+}
+
+/** The number of first actions that the user did not take. */
+function scriptedCount({ scenario, run, setupCount = 0 }: SharedRun): number {
+  const script = SCENARIOS.find(({ name }) => name === scenario)?.run(run.seed).actions ?? [];
+  const count = script.findIndex((action, at) => !isEqual(action, run.actions[at]));
+  return Math.max(setupCount, count === -1 ? script.length : count);
+}
+
+/** `named` if the calls can continue from there, and otherwise a link to the run before them. */
+async function startOf(
+  shared: SharedRun,
+  named: Start | null,
+  [first]: readonly Call[],
+): Promise<Parsed<Start>> {
+  const { run, viewAtUs, origin } = shared;
+  const { index: actionCount = run.actions.length, atUs = viewAtUs } = first ?? {};
+  if (named?.actionCount === actionCount && named.atUs <= atUs) return { ok: true, value: named };
+  // With notes, the run would open at the first one.
+  const { notes: _, ...whole } = shared;
+  const link = await formatLink(
+    first === undefined
+      ? whole
+      : {
+          ...whole,
+          run: { ...run, actions: run.actions.slice(0, actionCount) },
+          viewAtUs: atUs,
+          origin: { ...origin, traceHash: "" },
+          selection: null,
+        },
+  );
+  return link.ok ? { ok: true, value: { argument: literal(link.value), atUs, actionCount } } : link;
+}
+
+function stepsFrom(start: Start, calls: readonly Call[], { viewAtUs }: SharedRun): string[] {
   const lines = [`await cluster.open(${start.argument});`];
   let nowUs = start.atUs;
   const runTo = (atUs: number): void => {
     if (atUs > nowUs) lines.push(`await cluster.runFor(${(atUs - nowUs) / 1e6});`);
     nowUs = atUs;
   };
-  for (const action of shared.run.actions.slice(start.actionCount)) {
-    const method = RACK_METHODS[action.kind];
-    const rack = racks.find(({ nodes }) => "nodes" in action && isEqual(nodes, action.nodes));
-    if (method === undefined || rack === undefined || action.atUs < nowUs) return null;
-    runTo(action.atUs);
-    lines.push(`await cluster.${method}(${json(rack.name)});`);
+  for (const { atUs, text } of calls) {
+    runTo(atUs);
+    lines.push(`await cluster.${text};`);
   }
-  if (shared.viewAtUs < nowUs || shared.viewAtUs > RUN_FOR_MAX_US) return null;
-  runTo(shared.viewAtUs);
+  runTo(viewAtUs);
   return lines;
 }
 
@@ -99,7 +159,7 @@ function scenarioStart({ scenario, run }: SharedRun): Start | null {
     isEqual(pageOptions(options), run.options) &&
     actions.every((action, at) => action.atUs <= viewAtUs && isEqual(action, run.actions[at]));
   if (!isSame) return null;
-  const argument = json(`?scenario=${scenario}&seed=${run.seed}&paused=1`);
+  const argument = literal(`?scenario=${scenario}&seed=${run.seed}&paused=1`);
   return { argument, atUs: viewAtUs, actionCount: actions.length };
 }
 
@@ -117,8 +177,8 @@ function clusterStart({ scenario, run, setupCount = 0 }: SharedRun): Start | nul
   }
   const argument = `{
     seed: ${run.seed},
-    options: ${json(changedOptions(run.options))},
-    topics: ${json(Object.fromEntries(topics))},
+    options: ${literal(changedOptions(run.options))},
+    topics: ${literal(Object.fromEntries(topics))},
   }`;
   return { argument, atUs: OPENS_AT_US, actionCount: setupCount };
 }

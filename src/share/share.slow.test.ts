@@ -90,10 +90,10 @@ describe("sharing", () => {
     expect(text).toContain(`toEqual({ name: "${summary.leader}", term: ${summary.term} })`);
   });
 
-  test("untrusted text cannot escape its string or HTML attribute", () => {
+  test("untrusted text cannot escape its string or HTML attribute", async () => {
     const title = `"); alert(1) // \n <script> ' \u2028`;
-    const code = playwrightScenario("?seed=7", { ...MOMENT, title });
-    expect(code).toContain(JSON.stringify(`${title}, 5.000 s`));
+    const code = await playwrightScenario({ ...MOMENT, title });
+    expect(code.ok && code.value).toContain(JSON.stringify(`${title}, 5.000 s`));
     const html = embedCode("https://example.org/", "?seed=7#run=AA", `"><script>alert(1)</script>`);
     expect(html).toContain('title="&quot;&gt;&lt;script&gt;alert(1)&lt;/script&gt;"');
     expect(html).toContain(

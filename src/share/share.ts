@@ -57,15 +57,12 @@ export async function share(
       return copyOrSave(story.value, "Scenario file", `chronik${seed}.story.txt`);
     }
     case "playwright": {
-      // With notes, the run would open at the first one.
-      const { notes: _, ...shared } = moment.shared;
-      const link = await formatLink(shared);
-      if (!link.ok) return toast(link.problem.title, link.problem.detail);
       const generator = await import("./playwright.ts").catch(() => null);
       if (generator === null)
         return toast("The scenario cannot be copied.", "Its code did not load. Reload the page.");
-      const text = generator.playwrightScenario(link.value, moment);
-      return copyOrSave(text, "Playwright scenario", `chronik-${seed}.spec.ts`);
+      const test = await generator.playwrightScenario(moment);
+      if (!test.ok) return toast(test.problem.title, test.problem.detail);
+      return copyOrSave(test.value, "Playwright scenario", `chronik-${seed}.spec.ts`);
     }
   }
 }

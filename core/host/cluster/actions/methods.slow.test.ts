@@ -185,3 +185,22 @@ test("an action on a message is recorded with a selector instead of the ID", asy
     message: { from: from.name, to: to.name, type: expect.stringMatching(/^Msg/) },
   });
 });
+
+test("simulated clients take Kafka's settings, and change them while they run", async () => {
+  const cluster = await clusterForTest({ topics: ["orders"] });
+  const world = await worldOf(cluster);
+  const probeOf = (id: number) => world.clients.find(({ client }) => client === id);
+  const consumer = { client: 3, topic: "orders", group: "billing" };
+  await cluster.startProducer({ client: 2, topic: "orders", hotKeyPercent: 50 });
+  await cluster.startConsumer({ ...consumer, workMs: 1, commit: "after" });
+  await cluster.setLoad({ client: 2, recordsPerSecond: 5 });
+  await cluster.setWork({ client: 3, workMs: 2 });
+  await cluster.stopClient({ client: 3, crash: true });
+  await cluster.restartClient({ client: 3, maxPollRecords: 7 });
+  expect(probeOf(2)).toMatchObject({ load: { recordsPerSecond: 5, hotKeyPercent: 50 } });
+  expect(probeOf(3)).toMatchObject({ tuning: { workMs: 2, commit: "after", maxPollRecords: 7 } });
+
+  await expect(cluster.restartClient({ client: 3, workMs: -1 })).rejects.toThrow("0 to 600000");
+  // @ts-expect-error -- The option is misspelled.
+  await expect(cluster.startConsumer({ ...consumer, workMS: 1 })).rejects.toThrow('"workMs"?');
+});

@@ -149,6 +149,9 @@ export function actionMethods(context: ClusterContext): ActionMethods {
 
     startProducer: immediate("startProducer"),
     startConsumer: immediate("startConsumer"),
+    setLoad: immediate("setLoad"),
+    setWork: immediate("setWork"),
+    restartClient: immediate("restartClient"),
     stopClient: async (options) => {
       take("stopClient", options);
       // A producer gives up its pending records at its delivery timeout.

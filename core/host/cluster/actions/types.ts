@@ -1,5 +1,5 @@
 import type { LastRecord } from "../../../broker/index.ts";
-import type { ActionBody, ActionOf, DiskFault } from "../../../sim/index.ts";
+import type { ActionBody, ActionOf, ConsumerTuning, DiskFault } from "../../../sim/index.ts";
 import type { AdminCommand, AdminResult } from "../../../wire/index.ts";
 import type { BrokerId } from "../../arguments.ts";
 
@@ -179,19 +179,41 @@ export interface SimulatedClientMethods {
     readonly valueBytes?: number;
     /** The maximum number of records in a batch. */
     readonly batchRecords?: number;
+    /** The share of the records that have the key "hot", and so go to one partition. Default: 0. */
+    readonly hotKeyPercent?: number;
+  }): Promise<void>;
+  /** Changes what a running producer sends. An omitted field keeps its value. */
+  setLoad(options: {
+    readonly client: number;
+    readonly recordsPerSecond?: number;
+    readonly hotKeyPercent?: number;
   }): Promise<void>;
   /** Starts a simulated consumer, which runs until `stopClient` is called. */
-  startConsumer(options: {
-    readonly client: number;
-    readonly topic: string;
-    /** Default: null, which reads all partitions without a group. */
-    readonly group?: string | null;
-    readonly rack?: string;
-    /** "consumer" is the protocol of KIP-848. Default: "classic". */
-    readonly groupProtocol?: "classic" | "consumer";
-    /** Default: "read_uncommitted". */
-    readonly isolationLevel?: "read_committed" | "read_uncommitted";
-  }): Promise<void>;
+  startConsumer(
+    options: ConsumerTuning & {
+      readonly client: number;
+      readonly topic: string;
+      /** Default: null, which reads all partitions without a group. */
+      readonly group?: string | null;
+      readonly rack?: string;
+      /** "consumer" is the protocol of KIP-848. Default: "classic". */
+      readonly groupProtocol?: "classic" | "consumer";
+      /** Default: "read_uncommitted". */
+      readonly isolationLevel?: "read_committed" | "read_uncommitted";
+    },
+  ): Promise<void>;
+  /** Changes how long a running consumer takes for each record. */
+  setWork(options: { readonly client: number; readonly workMs: number }): Promise<void>;
+  /**
+   * Starts a simulated client again with its last settings, and a consumer also with the given ones. Does not wait for one
+   * that is running, which first stops cleanly, and is then down for a second.
+   */
+  restartClient(
+    options: ConsumerTuning & {
+      readonly client: number;
+      readonly groupProtocol?: "classic" | "consumer";
+    },
+  ): Promise<void>;
   /** Stops a simulated client and resolves when it has ended. With `crash`, it abandons its pending requests. */
   stopClient(options: { readonly client: number; readonly crash: boolean }): Promise<void>;
 }
