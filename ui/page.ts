@@ -137,39 +137,35 @@ export const EMBEDDABLE_PANELS = [
 ] as const;
 export type PanelName = (typeof EMBEDDABLE_PANELS)[number];
 
-/** Another branch at the same time, or at its end if it is shorter. */
+/** Another branch at the same time. Past its end, it continues without further actions. */
 export interface ComparisonState {
   readonly name: string;
-  /** The time at which the two branches diverged. */
-  readonly forkedAtUs: number;
-  /** Whether the other branch ends at the state in `other`. */
+  /** Each branch's first own action, such as "n2 paused at 8.000 s, and more"; "" if it has none yet. */
+  readonly changes: { readonly mine: string; readonly other: string };
+  /** Whether `other` is at an earlier time, as after a violation or at the present of a live cluster. */
   readonly isAtEnd: boolean;
   /** The current branch at the time of comparison. During playback, the page is already ahead of it. */
   readonly mine: ComparedWorld;
   readonly other: ComparedWorld;
 }
 
-/** The fields that are compared between branches or times. */
+/** The fields that are compared between branches. */
 export type ComparedWorld = Pick<
   WorldView,
   | "nowUs"
   | "summary"
-  | "sentence"
   | "nodeNames"
   | "nodes"
-  | "log"
   | "logs"
   | "partitionNames"
   | "partitions"
   | "periods"
+  | "acknowledgmentTimes"
   | "run"
-  | "events"
-  | "readies"
-  | "flights"
-  | "pending"
+  | "clients"
   | "losses"
-  | "groups"
-  | "writtenLogs"
+  | "duplicates"
+  | "consumption"
 >;
 
 /** An entry in the scenario list. */

@@ -29,7 +29,7 @@ export type * from "./model/clients.ts";
 export type * from "./model/consumption.ts";
 export type { ConsumerTuning } from "../clients/consumer/tuning.ts";
 export { flightLabel } from "./narration/flightLabel.ts";
-export { EVENTS_MAX, LANES_WINDOW_US } from "./model/world.ts";
+export { EVENTS_MAX, LANES_WINDOW_US, LOSSES_MAX } from "./model/world.ts";
 export type {
   DiskBytesView,
   DiskCutView,

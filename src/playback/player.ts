@@ -138,6 +138,8 @@ export class Player {
   send(command: Command): void {
     if (command.kind === "act") this.#beforeAction?.();
     this.#port().send(command);
+    // The compared branch needs the same details, even if they do not change the current view.
+    if (command.kind === "lookAt") this.#compared &&= { ...this.#compared, isFresh: false };
     if (!ACTING.has(command.kind)) return;
     this.#awaited = true;
     this.#isStoppedSinceAction = false;

@@ -1,43 +1,76 @@
+import { formatSeconds, isEqual, racksOf } from "@chronik/core/base";
+import type { Action } from "@chronik/core/sim";
+import { actionDescription } from "@chronik/core/sim/actions";
 import type { WorldView } from "@chronik/core/view";
 import { reuse } from "@chronik/core/view";
-import type { ComparedWorld } from "../../ui/page.ts";
+import { plainText } from "@chronik/core/view/parts";
+import type { ComparedWorld, ComparisonState } from "../../ui/page.ts";
 import type { Branch } from "./branch.ts";
-import { divergedAtUs } from "./branch.ts";
 import { diff } from "./patch.ts";
 import type { ComparisonFrame } from "./protocol.ts";
+
+/** A live cluster's run has an action for every request, so only this many after the fork are examined. */
+const OWN_ACTIONS_MAX = 50;
 
 /** Remembers the last view sent for the compared branch, so that only changes are sent. */
 export class Comparison {
   readonly name: string;
   #sent: ComparedWorld | null = null;
-  #forkedAtUs = -1;
-  #isAtEnd = false;
+  #sentFacts: Pick<ComparisonState, "changes" | "isAtEnd"> | null = null;
 
   constructor(name: string) {
     this.name = name;
   }
 
-  /** Returns null if nothing has changed. */
-  frame(shown: Branch, other: Branch, world: WorldView): ComparisonFrame | null {
+  /** `world` is the other branch's, and `nowUs` the displayed time. Returns null if nothing has changed. */
+  frame(shown: Branch, other: Branch, world: WorldView, nowUs: number): ComparisonFrame | null {
     const view = reuse(this.#sent, part(world));
-    const forkedAtUs = divergedAtUs(shown, other);
-    const isAtEnd = view.nowUs >= other.endUs;
-    const isSame = forkedAtUs === this.#forkedAtUs && isAtEnd === this.#isAtEnd;
-    if (view === this.#sent && isSame) return null;
+    const facts = { changes: changesOf(shown, other, world, nowUs), isAtEnd: view.nowUs < nowUs };
+    if (view === this.#sent && isEqual(facts, this.#sentFacts)) return null;
     const patch = diff(this.#sent, view);
     const isFirst = this.#sent === null;
     this.#sent = view;
-    this.#forkedAtUs = forkedAtUs;
-    this.#isAtEnd = isAtEnd;
-    return { name: this.name, forkedAtUs, isAtEnd, isFirst, patch };
+    this.#sentFacts = facts;
+    return { name: this.name, ...facts, isFirst, patch };
   }
 }
 
 function part(world: WorldView): ComparedWorld {
-  const { nowUs, summary, sentence, nodeNames, nodes, log, logs } = world;
-  const { partitionNames, partitions, periods = {}, events, run } = world;
-  const first = { nowUs, summary, sentence, nodeNames, nodes, log, logs };
-  const { readies, flights, pending, losses, groups, writtenLogs } = world;
-  const counted = { readies, flights, pending, losses, groups, writtenLogs };
-  return { ...first, ...counted, partitionNames, partitions, periods, events, run };
+  const { nowUs, summary, nodeNames, nodes, logs, partitionNames, partitions, run } = world;
+  const cluster = { nowUs, summary, nodeNames, nodes, logs, partitionNames, partitions, run };
+  const { clients, losses, duplicates = [], consumption = [] } = world;
+  const { periods = {}, acknowledgmentTimes = {} } = world;
+  return { ...cluster, clients, losses, duplicates, consumption, periods, acknowledgmentTimes };
+}
+
+/** An action that the user has repeated after going back does not tell the branches apart, unless nothing else does. */
+function changesOf(
+  shown: Branch,
+  other: Branch,
+  { nodes, raft }: WorldView,
+  nowUs: number,
+): ComparisonState["changes"] {
+  const circumstances = {
+    racks: racksOf(Object.values(nodes)),
+    isPlain: raft.followed?.isPlain ?? false,
+  };
+  const ownOf = ({ run: { actions } }: Branch, { run }: Branch): readonly Action[] => {
+    const at = actions.findIndex((action, index) => action !== run.actions[index]);
+    return (at === -1 ? [] : actions.slice(at, at + OWN_ACTIONS_MAX)).filter(
+      (one) => one.atUs <= nowUs && actionDescription(one).sentence !== null,
+    );
+  };
+  const textOf = ([first, second]: readonly Action[]): string => {
+    if (first === undefined) return "";
+    const effect = plainText(actionDescription(first, circumstances).effect);
+    return `${effect} at ${formatSeconds(first.atUs)}${second === undefined ? "" : ", and more"}`;
+  };
+  const own = [ownOf(shown, other), ownOf(other, shown)] as const;
+  const unique = own.map((actions, at) =>
+    actions.filter(
+      (one) => !own[1 - at]!.some((each) => isEqual({ ...each, atUs: one.atUs }, one)),
+    ),
+  );
+  const [mine = [], theirs = []] = unique.flat().length > 0 ? unique : own;
+  return { mine: textOf(mine), other: textOf(theirs) };
 }

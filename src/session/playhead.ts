@@ -301,9 +301,9 @@ export class Playhead {
     }
   }
 
-  /** The other branch's view at the displayed time, or at its end if that is earlier. */
+  /** The other branch's view at the displayed time, even past its end, because totals at different times mislead. */
   *compare(other: Branch): Generator<undefined, WorldView> {
-    const toUs = Math.min(this.nowUs, other.endUs);
+    const toUs = other.isLive ? Math.min(this.nowUs, other.endUs) : this.nowUs;
     if (this.#position.kind === "nearbyKeyframe") {
       const picture = other.keyframes.before(toUs);
       if (picture !== null) return picture.view;
@@ -347,7 +347,7 @@ export class Playhead {
   /** Advances a world along a branch. An action that the world rejects is skipped, and stays in the branch. */
   *run(replay: Replay, toUs: number, along: Branch | null = null): Steps {
     const watch = along === null ? (): void => this.#watch(replay, toUs) : undefined;
-    (along ?? this.#branches.current).keyframes.expect(toUs);
+    (along ?? this.#branches.current).keyframes.expect(Math.min(toUs, along?.endUs ?? toUs));
     const gapUs = (toUs - replay.nowUs) / JUMP_KEYFRAMES_MIN;
     let due = { atUs: 0, eventCount: 0 };
     for (;;) {
@@ -359,7 +359,9 @@ export class Playhead {
       this.#use(replay);
       const { nowUs, eventCount } = replay;
       const isDue = nowUs >= Math.min(due.atUs, toUs) || eventCount >= due.eventCount;
-      if (isDue && replay.isSettled(actions) && branch.keyframes.wants(nowUs)) {
+      // An action at the end of a compared branch would outdate any later keyframe.
+      const isKept = isDue && (along === null || nowUs <= along.endUs);
+      if (isKept && replay.isSettled(actions) && branch.keyframes.wants(nowUs)) {
         branch.keyframes.add(replay.picture());
         due = { atUs: nowUs + gapUs, eventCount: eventCount + EVENTS_PER_KEYFRAME };
       }

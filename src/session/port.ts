@@ -90,7 +90,7 @@ export function compared(
   mine: WorldView,
 ): ComparisonState | null {
   if (frame === "off") return null;
-  const { name, forkedAtUs, isAtEnd, isFirst, patch } = frame;
+  const { name, changes, isAtEnd, isFirst, patch } = frame;
   const known = isFirst ? null : (previous?.other ?? null);
-  return { name, forkedAtUs, isAtEnd, mine, other: applyPatch<ComparedWorld>(known, patch) };
+  return { name, changes, isAtEnd, mine, other: applyPatch<ComparedWorld>(known, patch) };
 }

@@ -8,7 +8,7 @@ import type {
   RunView,
   WorldView,
 } from "@chronik/core/view";
-import type { ProduceByKey } from "../../ui/page.ts";
+import type { ComparisonState, ProduceByKey } from "../../ui/page.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { Cue, CuedPosition } from "../lessons/play/cue.ts";
 import type { Attempt } from "../lessons/play/referee.ts";
@@ -197,7 +197,7 @@ export type ComparisonFrame =
   | "off"
   | {
       readonly name: string;
-      readonly forkedAtUs: number;
+      readonly changes: ComparisonState["changes"];
       readonly isAtEnd: boolean;
       /** If true, the patch contains the entire view; otherwise it applies to the last view sent. */
       readonly isFirst: boolean;

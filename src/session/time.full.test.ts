@@ -258,26 +258,27 @@ describe("a fork without an action", () => {
 });
 
 describe("a compared branch", () => {
-  test("is shown at the same time, or at its end", () => {
+  test("is shown at the same time, even past its end", () => {
     const page = openScenario();
     const { endUs } = page.frame;
     const atUs = endUs - 300_000;
     page.ask({ kind: "seek", toUs: atUs });
     page.ask({ kind: "act", action: { kind: "kill", node: 3 } });
     page.ask({ kind: "compare", name: "A" });
-    expect(page.comparison).toMatchObject({ name: "A", forkedAtUs: atUs });
+    expect(page.comparison).toMatchObject({ name: "A", changes: { other: "" } });
     expect(page.comparison?.other.nowUs).toBe(atUs);
     expect(page.comparison?.other.nodes["n3"]?.process).toBe("running");
     expect(page.comparison?.isAtEnd).toBe(false);
     page.ask({ kind: "advance", toUs: endUs + 100_000 });
     page.ask({ kind: "compare", name: "A" });
-    expect(page.comparison?.other.nowUs).toBe(endUs);
-    expect(page.comparison?.isAtEnd).toBe(true);
-    const { other } = page.comparison ?? {};
+    expect(page.comparison?.other.nowUs).toBe(endUs + 100_000);
+    expect(page.comparison?.isAtEnd).toBe(false);
+    const { nodes, partitions, summary } = page.comparison!.other;
     page.ask({ kind: "switchBranch", name: "A" });
     expect(page.comparison).toBeNull();
     expect(page.frame.nowUs).toBe(endUs);
-    expect(page.world).toMatchObject({ ...other });
+    page.ask({ kind: "advance", toUs: endUs + 100_000 });
+    expect(page.world).toMatchObject({ nodes, partitions, summary });
   });
 
   test("is shown as a keyframe whenever the current branch is shown as one", () => {

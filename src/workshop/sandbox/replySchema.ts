@@ -139,7 +139,7 @@ const sessionMessage: v.GenericSchema<unknown, FrameMessage> = v.variant("kind",
       v.literal("off"),
       v.object({
         name: text,
-        forkedAtUs: count,
+        changes: v.object({ mine: text, other: text }),
         isAtEnd: v.boolean(),
         isFirst: v.boolean(),
         patch,

@@ -1,9 +1,8 @@
 import type { ReactNode } from "react";
-import { sceneBox, SceneBoxContext, useSceneBox } from "../../scenes/sceneBox.ts";
 import { LANE_EM, WritesLanes } from "../../scenes/writes/WritesLanes.tsx";
 import { rangeOf, writesPicture } from "../../scenes/writes/writesPicture.ts";
 import type { WrittenWorld } from "../../scenes/writes/writesPicture.ts";
-import { useSize } from "../../shared/hooks/useSize.ts";
+import { LanesBox } from "./LanesBox.tsx";
 
 /** The number of lanes that the panel aims for, in all branches together. */
 const LANE_COUNT = 12;
@@ -21,15 +20,13 @@ export function BranchWrites({
 }: {
   readonly branches: readonly WrittenBranch[];
 }): ReactNode {
-  const [ref, { width }] = useSize<HTMLDivElement>({ width: 0, height: 0 });
-  const box = { ...sceneBox(width, 0), small: useSceneBox().small };
   const range = rangeOf(branches.map(({ world }) => world));
   return (
-    <div className="metrics-writes" ref={ref}>
-      <SceneBoxContext value={box}>
-        {branches.map(({ title, world, name }, at) => {
+    <LanesBox>
+      {(box) =>
+        branches.map(({ title, world, name }, at) => {
           const picture = writesPicture(world, range, LANE_COUNT / branches.length);
-          return width === 0 || picture.lanes.length === 0 ? null : (
+          return picture.lanes.length === 0 ? null : (
             <WritesLanes
               key={at}
               picture={picture}
@@ -39,8 +36,8 @@ export function BranchWrites({
               branch={name}
             />
           );
-        })}
-      </SceneBoxContext>
-    </div>
+        })
+      }
+    </LanesBox>
   );
 }

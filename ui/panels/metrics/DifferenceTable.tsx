@@ -7,7 +7,7 @@ import { TableHead } from "../../shared/TableHead.tsx";
 
 interface DifferenceTableProps {
   readonly label: string;
-  readonly heading?: string;
+  readonly heading: string;
   readonly columns: readonly string[];
   readonly rows: readonly ComparedRow[];
 }
@@ -15,7 +15,7 @@ interface DifferenceTableProps {
 /** Equal values are shown once. Otherwise an arrow leads to the current value. */
 export const DifferenceTable = memo(function DifferenceTable({
   label,
-  heading = label,
+  heading,
   columns,
   rows,
 }: DifferenceTableProps) {

@@ -86,6 +86,10 @@ function historyOf(name: string, all: readonly PeriodView[], nowUs: number): His
   return { name, periods, outageUs: periods.reduce((sum, one) => sum + outageIn(one), 0) };
 }
 
+/** The time for which a partition has taken no writes. */
+export const outageUsOf = (periods: readonly PeriodView[], nowUs: number): number =>
+  historyOf("", periods, nowUs).outageUs;
+
 function outageIn(period: History["periods"][number]): number {
   if (period.state === "writable") return 0;
   return period.toUs - period.fromUs - (period.state === "mixed" ? period.writableUs : 0);

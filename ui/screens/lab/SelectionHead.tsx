@@ -19,6 +19,7 @@ type NodeSelection = Extract<Selection, { readonly node: string }>;
 /** The way back from a selection, and the switches to its neighbors. */
 export function SelectionHead({ selection }: { readonly selection: Selection }): ReactNode {
   const page = usePage();
+  const isComparing = useView((state) => selection.kind === "compare" && state.comparison !== null);
   const below = useView(({ selectionsBelow }) => selectionTitle(selectionsBelow.at(-1) ?? null));
   return (
     <div className="selection-head">
@@ -36,7 +37,7 @@ export function SelectionHead({ selection }: { readonly selection: Selection }):
       ) : selection.kind === "partition" ? (
         <PartitionSwitches name={selection.partition} />
       ) : selection.kind === "why" || selection.kind === "message" ? null : (
-        <h2 className="cut-short">{selectionTitle(selection)}</h2>
+        <h2 className="cut-short">{isComparing ? "Compare" : selectionTitle(selection)}</h2>
       )}
     </div>
   );

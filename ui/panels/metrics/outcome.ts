@@ -1,0 +1,149 @@
+import type { ConsumptionView } from "@chronik/core/view";
+import { LOSSES_MAX } from "@chronik/core/view";
+import { max, sum } from "d3-array";
+import type { ComparedWorld } from "../../page.ts";
+import { outageUsOf } from "../../scenes/writes/writesPicture.ts";
+
+/** How two branches of a run turned out, as data. `outcomeText.ts` has the words. */
+export interface Outcome {
+  /** The figures that differ, those of the applications first. */
+  readonly different: readonly Figure[];
+  readonly same: readonly Figure[];
+  /** Whether the figures include those of Raft and the brokers. */
+  readonly hasCluster: boolean;
+}
+
+/** One measure in both branches. */
+export interface Figure {
+  readonly kind: FigureKind;
+  /** Set if the measure is one group's. */
+  readonly group?: string;
+  readonly values: readonly [Value, Value];
+}
+
+export interface Value {
+  /** A count, microseconds, or for "leader" a node's ID, which is 0 without one. */
+  readonly amount: number;
+  /** "atLeast": the view lists only so many records. "rising": the lag keeps growing. */
+  readonly trend?: "atLeast" | "rising";
+}
+
+export type FigureKind = keyof typeof OF_RECORDS | keyof typeof OF_WRITES | GroupKind | ClusterKind;
+type GroupKind = keyof typeof OF_WORK | keyof typeof OF_GROUP;
+type ClusterKind = keyof typeof OF_RAFT | keyof typeof OF_BROKERS;
+
+type Pair<One> = readonly [One, One];
+type Measures<Of> = Readonly<Record<string, (of: Of) => Value>>;
+
+/** Times are compared as they are shown. Any shorter time counts as half of this. */
+export const PRECISION_US = 100_000;
+
+const duration = (us: number): Value => ({
+  amount:
+    us === 0
+      ? 0
+      : us < PRECISION_US
+        ? PRECISION_US / 2
+        : Math.round(us / PRECISION_US) * PRECISION_US,
+});
+
+const listed = (all: readonly object[] = []): Value => {
+  const isPartial = all.length >= LOSSES_MAX || all.some((one) => "hasUnlistedOthers" in one);
+  return { amount: all.length, ...(isPartial && { trend: "atLeast" }) };
+};
+
+const OF_RECORDS = {
+  lost: ({ losses }) => listed(losses),
+  duplicated: ({ duplicates }) => listed(duplicates),
+} satisfies Measures<ComparedWorld>;
+
+const OF_WORK = {
+  processedTwice: (group) => ({ amount: group?.repeatedCount ?? 0 }),
+  neverProcessed: (group) => ({ amount: group?.skippedCount ?? 0 }),
+} satisfies Measures<ConsumptionView | undefined>;
+
+const OF_WRITES = {
+  writesStopped: ({ periods = {}, nowUs }) =>
+    duration(max(Object.values(periods), (one) => outageUsOf(one, nowUs)) ?? 0),
+  slowestAcknowledgment: ({ acknowledgmentTimes = {} }) =>
+    duration(max(Object.values(acknowledgmentTimes).flat(), ([, tookUs]) => tookUs) ?? 0),
+} satisfies Measures<ComparedWorld>;
+
+const OF_GROUP = {
+  rebalances: (group) => ({ amount: group?.rebalanceCount ?? 0 }),
+  longestPause: (group) => duration(group?.longestPauseUs ?? 0),
+  lag: (group) => ({ amount: group?.lag ?? 0, ...(group?.isLagRising && { trend: "rising" }) }),
+} satisfies Measures<ConsumptionView | undefined>;
+
+const OF_RAFT = {
+  leader: ({ summary, nodes }) => ({ amount: nodes[summary.leader ?? ""]?.id ?? 0 }),
+  term: ({ summary }) => ({ amount: summary.term }),
+  committed: ({ summary }) => ({ amount: summary.commit }),
+  leaderless: ({ run: { bands }, nowUs }) => {
+    // The first election is not an outage.
+    const firstUs = bands.find(({ leader }) => leader !== null)?.fromUs ?? Infinity;
+    const outages = bands.filter(({ leader, fromUs }) => leader === null && fromUs > firstUs);
+    return duration(sum(outages, ({ fromUs, toUs }) => (toUs ?? nowUs) - fromUs));
+  },
+  nodesDown: ({ nodes }) => ({
+    amount: Object.values(nodes).filter(({ process }) => process !== "running").length,
+  }),
+} satisfies Measures<ComparedWorld>;
+
+const OF_BROKERS = {
+  underReplicated: ({ partitions }) => ({
+    amount: Object.values(partitions).filter(({ underReplicated }) => underReplicated).length,
+  }),
+} satisfies Measures<ComparedWorld>;
+
+/** The cluster's figures count only if there are no clients, or if nothing differs for them. */
+export function outcomeOf(worlds: Pair<ComparedWorld>, hasKafka = true): Outcome {
+  const hasClients = hasKafka && worlds.some(isUsed);
+  const experienced = hasKafka ? applicationFigures(worlds, hasClients) : [];
+  const cluster = [...measure(OF_RAFT, worlds), ...(hasKafka ? measure(OF_BROKERS, worlds) : [])];
+  const hasCluster = !hasClients || (!experienced.some(differs) && cluster.some(differs));
+  const figures = hasCluster ? [...experienced, ...cluster] : experienced;
+  const same = figures.filter((figure) => !differs(figure));
+  return { different: figures.filter(differs), same, hasCluster };
+}
+
+const differs = ({ values: [one, other] }: Figure): boolean =>
+  one.amount !== other.amount || one.trend !== other.trend;
+
+const isAcknowledging = ({ acknowledgmentTimes = {} }: ComparedWorld): boolean =>
+  Object.values(acknowledgmentTimes).some(({ length }) => length > 0);
+
+const isUsed = (world: ComparedWorld): boolean =>
+  isAcknowledging(world) ||
+  [world.clients, world.consumption ?? [], world.losses].some(({ length }) => length > 0);
+
+function applicationFigures(worlds: Pair<ComparedWorld>, hasClients: boolean): readonly Figure[] {
+  const [writesStopped, slowestAcknowledgment] = measure(OF_WRITES, worlds);
+  if (!hasClients) return [writesStopped!];
+  const names = new Set(
+    worlds.flatMap(({ consumption = [] }) => consumption.map((one) => one.group)),
+  );
+  const groups = [...names].map((group) => {
+    const [one, other] = worlds.map(({ consumption }) =>
+      consumption?.find((each) => each.group === group),
+    );
+    return { group, views: [one, other] as const };
+  });
+  const ofGroups = (measures: Measures<ConsumptionView | undefined>, all = groups): Figure[] =>
+    all.flatMap(({ group, views }) => measure(measures, views).map((one) => ({ ...one, group })));
+  const simulated = groups.filter(({ views }) => views.every((one) => one?.isWorkKnown !== false));
+  return [
+    ...measure(OF_RECORDS, worlds),
+    ...ofGroups(OF_WORK, simulated),
+    writesStopped!,
+    ...(worlds.every(isAcknowledging) ? [slowestAcknowledgment!] : []),
+    ...ofGroups(OF_GROUP),
+  ];
+}
+
+function measure<Of>(measures: Measures<Of>, [one, other]: Pair<Of>): Figure[] {
+  return Object.entries(measures).map(([kind, of]) => ({
+    kind: kind as FigureKind,
+    values: [of(one), of(other)],
+  }));
+}
