@@ -24,7 +24,7 @@ test("an action in the past forks a branch that can be compared and undone", asy
   await expect(comparison.getByRole("table", { name: "Nodes" })).toContainText(leader);
   await expect(comparison).toContainText("down → Raft leader");
   const down = comparison.getByRole("row", { name: "Nodes down" }).getByRole("cell");
-  await expect(down).toHaveText(["1", "0", "−1"]);
+  await expect(down).toHaveText(["1", "0"]);
   await page.keyboard.press("Escape");
 
   await cluster.undo();
@@ -61,22 +61,28 @@ test("without another branch, the comparison says how to create one", async ({ c
   await expect(comparison).toBeHidden();
 });
 
-test("Show metrics compares the totals with the newest other branch", async ({ cluster, page }) => {
+test("Show metrics compares the outcome with the newest other branch", async ({
+  cluster,
+  page,
+}) => {
   await cluster.open("?seed=1042&paused=1");
-  const start = await cluster.seconds();
-  await cluster.runFor(2);
-  await cluster.at(start);
-  await cluster.produce({ partition: "orders-0", key: "k", value: "v" });
-  await cluster.showDisk("n3");
-  await page.getByRole("button", { name: "Take a snapshot" }).click();
+  await cluster.startProducer({ topic: "orders" });
+  const consumer = await cluster.startConsumer({ topic: "orders", workMs: 50 });
+  await cluster.runFor(8.5);
+  const crashedAt = await cluster.seconds();
+  await consumer.crash();
+  await consumer.restart();
   await cluster.runFor(1);
+  await cluster.at(crashedAt - 0.001);
+  await consumer.restart();
+  await cluster.runFor(12);
   await cluster.runCommand("Show metrics");
   const comparison = cluster.region("Comparison");
-  for (const name of ["Readable records", "Snapshots taken"]) {
-    const cells = comparison.getByRole("row", { name }).getByRole("cell");
-    await expect(cells).toHaveText(["0", "1", "+1"]);
-  }
-  await expect(comparison.getByRole("img", { name: /^n3’s log: \d+ B; peak/ })).toBeVisible();
+  const repeats = comparison.getByRole("row", { name: "Processed twice" }).getByRole("cell");
+  await expect(repeats).toHaveText([/^[1-9]/, "0"]);
+  await expect(comparison).toContainText("The same in both: no record lost, duplicated or skipped");
+  await expect(comparison.getByRole("img", { name: /^Branch [AB], orders-\d/ })).toHaveCount(2);
+  await expect(comparison.getByRole("table", { name: "Nodes" })).toHaveCount(0);
   await page.keyboard.press("m");
   await expect(comparison).toBeHidden();
   const compare = page.getByRole("button", { name: "Compare with branch A" });

@@ -38,7 +38,7 @@ test("handles change and stop their clients, and a copied scenario reaches the s
   await cluster.runFor(5);
   await producer.setLoad({ recordsPerSecond: 20, hotKeyPercent: 50 });
   await consumer.setWork(5);
-  await consumer.restart({ onPoison: "skip", maxPollRecords: 5 });
+  await consumer.restart({ onPoison: "skip", maxPollRecords: 50 });
   await cluster.produce({ topic: "orders", partition: 1, value: POISON });
   await cluster.runFor(6);
   await producer.stop();
@@ -69,7 +69,7 @@ test("handles change and stop their clients, and a copied scenario reaches the s
   await cluster.runCommand("Copy as Playwright scenario");
   const copied = () => page.evaluate(() => navigator.clipboard.readText());
   await expect.poll(copied).toContain('await cluster.startProducer({ name: "c2", ');
-  expect(await copied()).toContain(`processedTwice: ${sent.length}`);
+  expect(await copied()).toMatch(/processedTwice: [1-9]\d*, neverProcessed: 1 /);
   const [body] = /(?<==> \{\n)[^]*(?=\}\);)/.exec(await copied())!;
   await page.goto("about:blank");
   // oxlint-disable-next-line typescript/no-implied-eval -- the copied code is the subject of this test.

@@ -182,7 +182,7 @@ test("help, tools and the diagram of an answer are large, and do not scroll", as
   // That step is in the past, so the run can fork.
   await runInPalette(page, "Fork the run here");
   await runInPalette(page, "Compare with branch A");
-  await expect(page.getByRole("table", { name: "Totals" })).toBeVisible();
+  await expect(page.getByRole("table", { name: "Outcome" })).toBeVisible();
   await expectLargeAndWhole(page, "a comparison");
 });
 

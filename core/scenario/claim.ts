@@ -55,6 +55,7 @@ const COMPARISONS: Readonly<Record<string, Comparison>> = {
  *     claim hash orders a=0 d=1                      the partition to which each key hashes
  *     claim transaction shop state=Ongoing epoch=0   a transactional id's state
  *     claim group readers members=2 owned=3          a consumer group's state
+ *     claim group readers lag=0 processedTwice=4     also `neverProcessed`, `rebalances`, `longestPauseMs`
  *     claim c3 reads=(0, 1)                          a running client's state
  *     claim c3 read=(1, 2)                           the values that a running consumer has read
  *     claim c1 read=(a=1, b=2)                       the records of the last `consume` response

@@ -20,7 +20,8 @@ import type { MessageSelector } from "../machines/network/messageSelector.ts";
 
 /**
  * Converts between actions and directives. A directive has the action's kind, its positional `words`, and the
- * other fields as name=value: "produce orders 0 key=a value=b".
+ * other fields as name=value: "produce orders 0 key=a value=b". If null differs from an omitted field, it is
+ * written as an empty value: "restartClient c3 instanceId=".
  */
 
 /** @throws DirectiveError if a field of the action is missing, invalid or unknown. */
@@ -38,7 +39,8 @@ export function actionOf(d: Directive): ActionBody {
   for (const name of named) {
     const arg = d.args.findLast(({ key, values }) => key === name && values.length > 0);
     const text = arg && textOf(arg);
-    if (text !== undefined) action[name] = parseValue(fields[name]!, text, name);
+    if (text === "" && hasOwnNull(fields[name]!)) action[name] = null;
+    else if (text !== undefined) action[name] = parseValue(fields[name]!, text, name);
   }
   const missing = Object.keys(fields).find(
     (name) => !Object.hasOwn(action, name) && !fields[name]!.isOptional,
@@ -60,6 +62,7 @@ export function directiveOf(action: ActionBody): string | null {
   }
   for (const [name, field] of Object.entries(fields)) {
     const value = values[name];
+    if (value === null && hasOwnNull(field)) parts.push(`${name}=`);
     const isWritten = value !== undefined && value !== null && value !== defaults[name];
     if (!isWritten || words.includes(name)) continue;
     const text = argumentText(formatValue(field, value));
@@ -67,6 +70,8 @@ export function directiveOf(action: ActionBody): string | null {
   }
   return parts.includes(null) ? null : parts.filter((part) => part !== "").join(" ");
 }
+
+const hasOwnNull = ({ isNullable, isOptional }: AnyField): boolean => isNullable && isOptional;
 
 interface TextTable {
   readonly fields: FieldTable;

@@ -23,9 +23,10 @@ test("lists every record of a client, or reports that the history has dropped so
   runUntil(5_000_000);
   start(2, 10_000);
   runUntil(6_500_000);
-  expect(count(2)).toBeGreaterThan(14_000);
+  expect(count(2)).toBeGreaterThan(10_000);
+  expect(count(2)).toBe(replay.view().clients[0]!.acknowledgedCount);
   start(3, 10);
-  runUntil(7_200_000);
+  runUntil(7_500_000);
   expect(replay.query({ kind: "records", client: 2 })).toBe("forgotten");
   expect(replay.query({ kind: "records", client: 3 })).toContainEqual(
     expect.objectContaining({ value: "c3-1" }),

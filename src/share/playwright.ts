@@ -51,6 +51,7 @@ function assertions(world: WorldView): readonly string[] {
   // The partitions that have lost replicas say most about a run.
   const partitions = world.partitionNames
     .flatMap((name) => world.partitions[name] ?? [])
+    .filter(({ topic }) => !topic.startsWith("__"))
     .sort((a, b) => harmOf(b) - harmOf(a))
     .slice(0, PARTITIONS_MAX);
   return [

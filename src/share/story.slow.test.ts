@@ -54,10 +54,29 @@ const WITH_SKIPPED: Run = {
   actions: [...threeBrokers(11).actions, { atUs: 5_000_000, kind: "restart", node: 2 }],
 };
 
+const WITH_CONSUMER: Run = {
+  ...WITH_TRAFFIC,
+  actions: [
+    ...WITH_TRAFFIC.actions.slice(0, threeBrokers(11).actions.length + 1),
+    {
+      atUs: 4_100_000,
+      kind: "startConsumer",
+      client: 3,
+      topic: "orders",
+      group: "g",
+      instanceId: "a",
+    },
+    { atUs: 8_000_000, kind: "setWork", client: 3, workMs: 10 },
+    { atUs: 8_500_000, kind: "stopClient", client: 3, crash: true },
+    { atUs: 8_500_000, kind: "restartClient", client: 3, instanceId: null },
+  ],
+};
+
 describe("an exported scenario file", () => {
   const runs: (readonly [string, Run, number])[] = [
     ["of a run with traffic and a power loss", WITH_TRAFFIC, 9_876_543],
     ["of a time before the last actions", WITH_TRAFFIC, 5_200_000],
+    ["of a run with a consumer that crashes", WITH_CONSUMER, 16_000_000],
     ["of a run with a skipped action", WITH_SKIPPED, 5_200_000],
     ...SCENARIOS.filter(({ name }) => name !== "hundred-partitions").map(
       (scenario) =>

@@ -1,5 +1,5 @@
 import { formatSeconds } from "@chronik/core/base";
-import type { NodeView, PartitionView, WorldView } from "@chronik/core/view";
+import type { ConsumptionView, NodeView, PartitionView, WorldView } from "@chronik/core/view";
 import { directiveOf } from "@chronik/core/sim/actions";
 import type { Parsed } from "./parsed.ts";
 import { reject } from "./parsed.ts";
@@ -66,6 +66,7 @@ function claims(world: WorldView): string[] {
       if (partition !== undefined) parts.push(...partitionClaims(partition));
     }
   }
+  parts.push(...(world.consumption ?? []).flatMap(groupClaims));
   if (world.safety.violation === null) {
     parts.push(block("rules", "all rules hold"));
   }
@@ -99,6 +100,20 @@ function partitionClaims({ name, leader, leaderEpoch, isr, replicaLogs }: Partit
     return claim(`${name} ${node}`, facts);
   });
   return [agreed, ...held];
+}
+
+function groupClaims(consumed: ConsumptionView): string[] {
+  const { group, lag, isWorkKnown, repeatedCount, skippedCount } = consumed;
+  // A claim cannot quote its subject.
+  if (/[\s=#(),\\]/.test(group)) return [];
+  const work = isWorkKnown && { processedTwice: repeatedCount, neverProcessed: skippedCount };
+  const facts = Object.entries({ lag, ...work });
+  return [
+    claim(
+      `group ${group}`,
+      facts.map(([name, value]) => [name, [String(value)]]),
+    ),
+  ];
 }
 
 /** A claim directive and its transcript when it passes. */

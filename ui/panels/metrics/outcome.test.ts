@@ -1,0 +1,124 @@
+import type { ConsumptionView, OffsetLaneView } from "@chronik/core/view";
+import { expect, test } from "vitest";
+import type { ComparedWorld } from "../../page.ts";
+import { worstPartition } from "./comparedLane.ts";
+import { outcomeOf } from "./outcome.ts";
+import { outcomeRows, sameSentence } from "./outcomeText.ts";
+
+const SECOND_US = 1_000_000;
+const IDLE = {
+  nowUs: 30 * SECOND_US,
+  summary: { leader: "n1", term: 1, commit: 9, lastIndex: 9 },
+  nodes: { n1: { id: 1, process: "running" }, n2: { id: 2, process: "running" } },
+  partitions: {},
+  periods: { "orders-0": [{ fromUs: 0, state: "writable" }] },
+  run: {
+    bands: [
+      { fromUs: 0, toUs: SECOND_US, leader: null },
+      { fromUs: SECOND_US, toUs: null, leader: "n1" },
+    ],
+  },
+  clients: [],
+  losses: [],
+};
+const FAILED_OVER = {
+  summary: { leader: "n2", term: 2, commit: 9 },
+  run: {
+    bands: [
+      { fromUs: 0, toUs: 5 * SECOND_US, leader: "n1" },
+      { fromUs: 5 * SECOND_US, toUs: 7 * SECOND_US, leader: null },
+      { fromUs: 7 * SECOND_US, toUs: null, leader: "n2" },
+    ],
+  },
+};
+const PRODUCING = { acknowledgmentTimes: { "orders-0": [[1, 30_000]] } };
+
+const group = (part: Partial<ConsumptionView> = {}) => ({
+  group: "readers",
+  isWorkKnown: true,
+  lag: 0,
+  repeatedCount: 0,
+  skippedCount: 0,
+  rebalanceCount: 0,
+  longestPauseUs: 0,
+  ...part,
+});
+
+function shown(one: object, other: object, hasKafka = true) {
+  const worldOf = (part: object) => ({ ...IDLE, ...part }) as unknown as ComparedWorld;
+  const outcome = outcomeOf([worldOf(one), worldOf(other)], hasKafka);
+  const rows = outcomeRows(outcome).map(({ name, cells }) =>
+    [name, ...cells.map(({ text, tone }) => `${text} (${tone})`)].join(" | "),
+  );
+  return { rows, sentence: sameSentence(outcome) };
+}
+
+test("lists what differs for a group, and leaves out Raft although it differs too", () => {
+  const storm = { repeatedCount: 40, rebalanceCount: 3, longestPauseUs: 2_960_000, lag: 144 };
+  const cured = { rebalanceCount: 3, lag: 46, isLagRising: true };
+  expect(
+    shown({ consumption: [group(storm)] }, { ...FAILED_OVER, consumption: [group(cured)] }),
+  ).toEqual({
+    rows: [
+      "Processed twice | 40 (bad) | 0 (ok)",
+      "Longest pause | 3.0 s (plain) | 0.0 s (ok)",
+      "Lag | 144 (plain) | 46, rising (ok)",
+    ],
+    sentence:
+      "The same in both: no record lost, duplicated or skipped, no stop in writes, and 3 rebalances.",
+  });
+});
+
+test("counts an open outage up to now, and marks a count that the view has capped", () => {
+  const periods = {
+    "orders-0": [
+      { fromUs: 0, state: "writable" },
+      { fromUs: 26 * SECOND_US, state: "rejected", reason: "noLeader" },
+    ],
+  };
+  const losses = Array.from({ length: 100 }, () => ({}));
+  expect(shown({ ...PRODUCING, periods, losses }, PRODUCING)).toEqual({
+    rows: [
+      "Records lost | at least 100 (bad) | 0 (ok)",
+      "Writes stopped | 4.0 s (bad) | 0.0 s (ok)",
+    ],
+    sentence: "The same in both: no record duplicated and a slowest acknowledgment of under 0.1 s.",
+  });
+});
+
+test("shows Raft's figures without clients, or if nothing else differs", () => {
+  const raft = [
+    "Raft leader | n1 (plain) | n2 (plain)",
+    "Term | 1 (plain) | 2 (plain)",
+    "Without a Raft leader | 0.0 s (ok) | 2.0 s (plain)",
+  ];
+  expect(shown({}, FAILED_OVER).rows).toEqual(raft);
+  expect(shown(PRODUCING, { ...PRODUCING, ...FAILED_OVER }).rows).toEqual(raft);
+  expect(shown(PRODUCING, PRODUCING).sentence).not.toContain("term");
+  expect(shown(PRODUCING, { ...PRODUCING, ...FAILED_OVER }, false)).toEqual({
+    rows: raft,
+    sentence: "The same in both: 9 entries committed and no node down.",
+  });
+});
+
+test("names each of several groups, and claims nothing about work that is not known", () => {
+  const real = group({ group: "real", isWorkKnown: false, lag: 5 });
+  const { rows, sentence } = shown(
+    { consumption: [group({ skippedCount: 2 }), real] },
+    { consumption: [group(), real] },
+  );
+  expect(rows).toEqual(["Never processed in readers | 2 (bad) | 0 (ok)"]);
+  expect(sentence).toContain("a lag of 0 in readers, and a lag of 5 in real");
+  expect(shown({ consumption: [real] }, { consumption: [real] }).sentence).not.toMatch(
+    /twice|skip/,
+  );
+});
+
+test("the lanes show the partition with the most harm, and keep it while another is only a little worse", () => {
+  const lane = (partition: string, repeatedCount: number, lag: number) =>
+    ({ partition, repeatedCount, skippedCount: 0, lag }) as OffsetLaneView;
+  expect(worstPartition([lane("a", 0, 90), lane("b", 1, 0)], "a")).toBe("b");
+  expect(worstPartition([lane("a", 0, 3), lane("b", 0, 9)], null)).toBe("b");
+  expect(worstPartition([lane("a", 0, 3), lane("b", 0, 9)], "a")).toBe("a");
+  expect(worstPartition([lane("a", 0, 3), lane("b", 0, 90)], "a")).toBe("b");
+});
