@@ -81,7 +81,9 @@ test("Show metrics compares the outcome with the newest other branch", async ({
   const repeats = comparison.getByRole("row", { name: "Processed twice" }).getByRole("cell");
   await expect(repeats).toHaveText([/^[1-9]/, "0"]);
   await expect(comparison).toContainText("The same in both: no record lost, duplicated or skipped");
-  await expect(comparison.getByRole("img", { name: /^Branch [AB], orders-\d/ })).toHaveCount(2);
+  await expect(
+    comparison.getByRole("img", { name: /^Offsets of Branch [AB], orders-\d/ }),
+  ).toHaveCount(2);
   await expect(comparison.getByRole("table", { name: "Nodes" })).toHaveCount(0);
   await page.keyboard.press("m");
   await expect(comparison).toBeHidden();

@@ -13,6 +13,13 @@ interface Host {
 /** Null if the query was canceled. */
 type Respond = (answer: HistoryAnswer | null) => void;
 
+interface Details {
+  readonly "chronik:act": ActionBody;
+  /** Receives the actions up to the displayed time, unless the brokers are real. */
+  readonly "chronik:actions": (actions: readonly Action[]) => void;
+  readonly "chronik:query": { readonly query: HistoryQuery; readonly respond: Respond };
+}
+
 /** Lets the Playwright fixture act on producers and consumers, and read their records. */
 export class Programs {
   readonly #isIdle: () => boolean;
@@ -22,13 +29,13 @@ export class Programs {
 
   constructor({ store, dispatch }: Host, player: Player, isIdle: () => boolean) {
     this.#isIdle = isIdle;
-    listen<ActionBody>("chronik:act", (action) => dispatch({ kind: "act", action }));
-    listen<(actions: readonly Action[]) => void>("chronik:actions", (respond) => {
+    listen("chronik:act", (action) => dispatch({ kind: "act", action }));
+    listen("chronik:actions", (respond) => {
       const { world, realBrokers } = store.pending();
       if (world !== null && realBrokers == null)
         respond(this.#actions.filter(({ atUs }) => atUs <= world.nowUs));
     });
-    listen<{ query: HistoryQuery; respond: Respond }>("chronik:query", ({ query, respond }) => {
+    listen("chronik:query", ({ query, respond }) => {
       this.#waiting.push(respond);
       player.send({ kind: "query", query });
     });
@@ -41,6 +48,9 @@ export class Programs {
   }
 }
 
-function listen<Detail>(name: string, handle: (detail: Detail) => void): void {
-  addEventListener(name, (event) => handle((event as CustomEvent<Detail>).detail));
+function listen<Name extends keyof Details>(
+  name: Name,
+  handle: (detail: Details[Name]) => void,
+): void {
+  addEventListener(name, (event) => handle((event as CustomEvent<Details[Name]>).detail));
 }

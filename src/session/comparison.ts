@@ -57,13 +57,13 @@ function changesOf(
   const ownOf = ({ run: { actions } }: Branch, { run }: Branch): readonly Action[] => {
     const at = actions.findIndex((action, index) => action !== run.actions[index]);
     return (at === -1 ? [] : actions.slice(at, at + OWN_ACTIONS_MAX)).filter(
-      (one) => one.atUs <= nowUs && actionDescription(one).sentence !== null,
+      (one) => one.atUs <= nowUs && actionDescription(one).did !== undefined,
     );
   };
   const textOf = ([first, second]: readonly Action[]): string => {
     if (first === undefined) return "";
-    const effect = plainText(actionDescription(first, circumstances).effect);
-    return `${effect} at ${formatSeconds(first.atUs)}${second === undefined ? "" : ", and more"}`;
+    const { did = "" } = actionDescription(first, circumstances);
+    return `${typeof did === "string" ? did : plainText(did)} at ${formatSeconds(first.atUs)}${second === undefined ? "" : ", and more"}`;
   };
   const own = [ownOf(shown, other), ownOf(other, shown)] as const;
   const unique = own.map((actions, at) =>

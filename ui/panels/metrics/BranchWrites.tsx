@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { LANE_EM, WritesLanes } from "../../scenes/writes/WritesLanes.tsx";
+import { LANE_EM, slowestIn, TIMES_EM, WritesLanes } from "../../scenes/writes/WritesLanes.tsx";
 import { rangeOf, writesPicture } from "../../scenes/writes/writesPicture.ts";
 import type { WrittenWorld } from "../../scenes/writes/writesPicture.ts";
 import { LanesBox } from "./LanesBox.tsx";
@@ -21,22 +21,27 @@ export function BranchWrites({
   readonly branches: readonly WrittenBranch[];
 }): ReactNode {
   const range = rangeOf(branches.map(({ world }) => world));
+  const pictures = branches.map(({ world }) =>
+    writesPicture(world, range, LANE_COUNT / branches.length),
+  );
+  const slowestUs = Math.max(...pictures.map(slowestIn));
+  const laneEm = LANE_EM + 0.4 + (slowestUs > 0 ? TIMES_EM : 0);
   return (
     <LanesBox>
-      {(box) =>
-        branches.map(({ title, world, name }, at) => {
-          const picture = writesPicture(world, range, LANE_COUNT / branches.length);
-          return picture.lanes.length === 0 ? null : (
+      {({ text: em }) =>
+        branches.map(({ title, world, name }, at) =>
+          pictures[at]!.lanes.length === 0 ? null : (
             <WritesLanes
               key={at}
-              picture={picture}
+              picture={pictures[at]!}
               title={title}
-              pitch={(LANE_EM + 0.4) * box.text}
+              pitch={laneEm * em}
+              slowestUs={slowestUs}
               atUs={branches.length > 1 ? world.nowUs : undefined}
               branch={name}
             />
-          );
-        })
+          ),
+        )
       }
     </LanesBox>
   );

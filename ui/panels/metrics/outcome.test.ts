@@ -82,8 +82,19 @@ test("counts an open outage up to now, and marks a count that the view has cappe
       "Records lost | at least 100 (bad) | 0 (ok)",
       "Writes stopped | 4.0 s (bad) | 0.0 s (ok)",
     ],
-    sentence: "The same in both: no record duplicated and a slowest acknowledgment of under 0.1 s.",
+    sentence: "The same in both: no record duplicated and acknowledgments within 0.1 s.",
   });
+});
+
+test("the slowest acknowledgments differ only by more than chance", () => {
+  const taking = (us: number) => ({ acknowledgmentTimes: { "orders-0": [[1, us]] } });
+  expect(shown(taking(180_000), taking(310_000))).toEqual({
+    rows: [],
+    sentence: expect.stringContaining("acknowledgments within 0.4 s"),
+  });
+  expect(shown(taking(30_000), taking(900_000)).rows).toEqual([
+    "Slowest acknowledgment | under 0.1 s (ok) | 0.9 s (plain)",
+  ]);
 });
 
 test("shows Raft's figures without clients, or if nothing else differs", () => {

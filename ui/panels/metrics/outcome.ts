@@ -28,7 +28,12 @@ export interface Value {
   readonly trend?: "atLeast" | "rising";
 }
 
-export type FigureKind = keyof typeof OF_RECORDS | keyof typeof OF_WRITES | GroupKind | ClusterKind;
+export type FigureKind =
+  | keyof typeof OF_RECORDS
+  | keyof typeof OF_WRITES
+  | "slowestAcknowledgment"
+  | GroupKind
+  | ClusterKind;
 type GroupKind = keyof typeof OF_WORK | keyof typeof OF_GROUP;
 type ClusterKind = keyof typeof OF_RAFT | keyof typeof OF_BROKERS;
 
@@ -65,8 +70,6 @@ const OF_WORK = {
 const OF_WRITES = {
   writesStopped: ({ periods = {}, nowUs }) =>
     duration(max(Object.values(periods), (one) => outageUsOf(one, nowUs)) ?? 0),
-  slowestAcknowledgment: ({ acknowledgmentTimes = {} }) =>
-    duration(max(Object.values(acknowledgmentTimes).flat(), ([, tookUs]) => tookUs) ?? 0),
 } satisfies Measures<ComparedWorld>;
 
 const OF_GROUP = {
@@ -118,8 +121,8 @@ const isUsed = (world: ComparedWorld): boolean =>
   [world.clients, world.consumption ?? [], world.losses].some(({ length }) => length > 0);
 
 function applicationFigures(worlds: Pair<ComparedWorld>, hasClients: boolean): readonly Figure[] {
-  const [writesStopped, slowestAcknowledgment] = measure(OF_WRITES, worlds);
-  if (!hasClients) return [writesStopped!];
+  const writes = measure(OF_WRITES, worlds);
+  if (!hasClients) return writes;
   const names = new Set(
     worlds.flatMap(({ consumption = [] }) => consumption.map((one) => one.group)),
   );
@@ -135,10 +138,24 @@ function applicationFigures(worlds: Pair<ComparedWorld>, hasClients: boolean): r
   return [
     ...measure(OF_RECORDS, worlds),
     ...ofGroups(OF_WORK, simulated),
-    writesStopped!,
-    ...(worlds.every(isAcknowledging) ? [slowestAcknowledgment!] : []),
+    ...writes,
+    ...(worlds.every(isAcknowledging) ? [slowestAcknowledgment(worlds)] : []),
     ...ofGroups(OF_GROUP),
   ];
+}
+
+/** The slowest of many acknowledgments varies by chance, so similar times both count as a bound that neither exceeds. */
+function slowestAcknowledgment(worlds: Pair<ComparedWorld>): Figure {
+  const [one = 0, other = 0] = worlds.map(({ acknowledgmentTimes = {} }) =>
+    max(Object.values(acknowledgmentTimes).flat(), ([, tookUs]) => tookUs),
+  );
+  const [least, most] = [Math.min(one, other), Math.max(one, other)];
+  const bound = { amount: Math.ceil(most / PRECISION_US) * PRECISION_US };
+  const isSimilar = most <= 1.5 * least + 2 * PRECISION_US;
+  const values = isSimilar
+    ? ([bound, bound] as const)
+    : ([duration(one), duration(other)] as const);
+  return { kind: "slowestAcknowledgment", values };
 }
 
 function measure<Of>(measures: Measures<Of>, [one, other]: Pair<Of>): Figure[] {

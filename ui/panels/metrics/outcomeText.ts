@@ -47,7 +47,7 @@ const WORDS: Readonly<Record<FigureKind, Words>> = {
     name: "Slowest acknowledgment",
     text: seconds,
     weight: "cost",
-    both: (text) => `a slowest acknowledgment of ${text}`,
+    both: (text) => `acknowledgments within ${text}`,
   },
   rebalances: {
     name: "Rebalances",
