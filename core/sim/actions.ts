@@ -6,13 +6,7 @@
 
 export type { Field, FieldWithDefault } from "../base/field.ts";
 export type { MessageName } from "../actions/action.ts";
-export {
-  ACTIONS,
-  actionDescription,
-  actionError,
-  describeAction,
-  TIME_MAX_US,
-} from "../actions/actions.ts";
+export { ACTIONS, actionError, describeAction, TIME_MAX_US } from "../actions/actions.ts";
 export { readRun, readTrustedRun } from "../run/readRun.ts";
 export type { ReadRunResult, RunHeader, RunValidator } from "../run/readRun.ts";
 export { completeRunOptions, RUN_OPTIONS } from "../machines/options/runOptions.ts";

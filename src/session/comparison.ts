@@ -1,9 +1,8 @@
 import { formatSeconds, isEqual, racksOf } from "@chronik/core/base";
 import type { Action } from "@chronik/core/sim";
-import { actionDescription } from "@chronik/core/sim/actions";
+import { describeAction } from "@chronik/core/sim/actions";
 import type { WorldView } from "@chronik/core/view";
 import { reuse } from "@chronik/core/view";
-import { plainText } from "@chronik/core/view/parts";
 import type { ComparedWorld, ComparisonState } from "../../ui/page.ts";
 import type { Branch } from "./branch.ts";
 import { diff } from "./patch.ts";
@@ -50,20 +49,18 @@ function changesOf(
   { nodes, raft }: WorldView,
   nowUs: number,
 ): ComparisonState["changes"] {
-  const circumstances = {
-    racks: racksOf(Object.values(nodes)),
-    isPlain: raft.followed?.isPlain ?? false,
-  };
+  const racks = racksOf(Object.values(nodes));
+  const sentenceOf = (action: Action): string | null =>
+    describeAction(action, () => "a message", raft.followed?.isPlain, racks);
   const ownOf = ({ run: { actions } }: Branch, { run }: Branch): readonly Action[] => {
     const at = actions.findIndex((action, index) => action !== run.actions[index]);
     return (at === -1 ? [] : actions.slice(at, at + OWN_ACTIONS_MAX)).filter(
-      (one) => one.atUs <= nowUs && actionDescription(one).did !== undefined,
+      (one) => one.atUs <= nowUs && sentenceOf(one) !== null,
     );
   };
   const textOf = ([first, second]: readonly Action[]): string => {
     if (first === undefined) return "";
-    const { did = "" } = actionDescription(first, circumstances);
-    return `${typeof did === "string" ? did : plainText(did)} at ${formatSeconds(first.atUs)}${second === undefined ? "" : ", and more"}`;
+    return `${formatSeconds(first.atUs)}: ${sentenceOf(first)}${second === undefined ? "" : " (and more)"}`;
   };
   const own = [ownOf(shown, other), ownOf(other, shown)] as const;
   const unique = own.map((actions, at) =>

@@ -94,11 +94,11 @@ function OutcomeTable({ outcome, sides: [other, mine] }: OutcomeTableProps): Rea
                 Branch {other.name}
               </button>
               {hasEnded ? `, until ${formatSeconds(other.world.nowUs)}` : null}
-              <small>{other.change || "as it happened"}</small>
+              <small>{other.change || "As it happened"}</small>
             </th>
             <th scope="col">
               Branch {mine.name}
-              <small>{mine.change || "without that"}</small>
+              <small>{mine.change || (other.change ? "Without that" : "No change yet")}</small>
             </th>
           </tr>
         </thead>
