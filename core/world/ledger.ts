@@ -4,6 +4,7 @@ import type { BrokerEvent } from "../broker/event.ts";
 import { positionIn } from "../invariants/partition/committedBatches.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
 import type { PartitionKey, PartitionMetadata } from "../metadata/clusterMetadata.ts";
+import { NO_TOPIC_ID } from "../wire/index.ts";
 import { dropOf, holdersOf } from "./appendedBatch.ts";
 import type { Acceptance, AppendedBatch, Drop, Moment } from "./appendedBatch.ts";
 import { Consumption } from "./consumption/consumption.ts";
@@ -78,6 +79,8 @@ export class Ledger {
   readonly #bytesMax: number;
   /** Oldest first. */
   readonly #logs = new Map<PartitionKey, LedgerLog[]>();
+  /** The name of each topic that exists, by its id. */
+  readonly #topics = new Map<string, string>();
   /** Keyed by a request's frame, and by the records that a broker has decoded from it. */
   readonly #requests = new WeakMap<Uint8Array, RequestId>();
   readonly #revealed = new WeakMap<WorldEvent["event"], RevealedLoss>();
@@ -111,10 +114,11 @@ export class Ledger {
   }
 
   /** Without a `topicId`, the partition is the one that exists now. */
-  summaryOf(place: Place & { readonly topicId?: string }): LogSummary | undefined {
-    const { topicId } = place;
-    return this.#logsAt(place).findLast((log) =>
-      topicId === undefined ? log.deleted === null : log.topicId === topicId,
+  summaryOf(place: Place & { readonly topicId?: string | null }): LogSummary | undefined {
+    const [topicId, { partition }] = [place.topicId ?? NO_TOPIC_ID, place];
+    const topic = place.topic || (this.#topics.get(topicId) ?? "");
+    return this.#logsAt({ topic, partition }).findLast((log) =>
+      topicId === NO_TOPIC_ID ? log.deleted === null : log.topicId === topicId,
     )?.summary;
   }
 
@@ -189,8 +193,11 @@ export class Ledger {
       } else if (log !== undefined) {
         log.deleted = { id, atUs, node };
         log.summary.isDeleted = true;
+        this.#topics.delete(topicId);
       } else if (after !== null) {
         const created = newLog(after, topicId, atUs);
+        created.summary.startMoved(atUs, after.logStartOffset ?? 0);
+        this.#topics.set(topicId, topic);
         this.#logs.set(created.key, [...this.#logsAt(after), created]);
         this.#grow({ id, atUs, node }, BATCH_BYTES);
       }

@@ -14,6 +14,7 @@ import type { Entry } from "@chronik/core/raft";
 import { DEFAULT_RUN_OPTIONS, Ledger, NO_DISK_FAULTS } from "@chronik/core/sim";
 import type { ActionBody, RunOptions, WorldEvent } from "@chronik/core/sim";
 import type { BrokerSource, ProcessSource, RaftSource, WorldSource } from "@chronik/core/view";
+import { observeGroups } from "@chronik/core/world/consumption/observedGroups";
 import { BrokerClients } from "./brokerClients.ts";
 import type { ProxyEndpoint } from "./brokerProxy.ts";
 
@@ -37,7 +38,7 @@ export class ObservedWorld implements WorldSource {
   readonly cuts = [];
   readonly links = [];
   readonly losses = [];
-  /** Stays empty, because the brokers report no records. */
+  /** Has only the lines of offsets, because the brokers report no records. */
   readonly ledger = new Ledger();
   readonly rules = [];
   readonly violation = null;
@@ -140,6 +141,8 @@ export class ObservedWorld implements WorldSource {
     for (const [at, broker] of observed.entries())
       this.#emitChanges(at + 1, before[at] ?? null, broker);
     this.#emitApplied();
+    const brokers = this.processes.flatMap(({ broker }) => broker ?? []);
+    observeGroups(this.ledger, brokers, this.nowUs);
   }
 
   #process(broker: ObservedBroker, before: ProcessSource | undefined): ProcessSource {
@@ -262,7 +265,9 @@ export class ObservedWorld implements WorldSource {
 
   #emit(node: number, event: WorldEvent["event"]): void {
     this.#eventCount += 1;
-    this.#onEvent({ id: this.#eventCount, atUs: this.nowUs, node: nodeId(node), event });
+    const one = { id: this.#eventCount, atUs: this.nowUs, node: nodeId(node), event };
+    this.ledger.happened(one);
+    this.#onEvent(one);
   }
 }
 

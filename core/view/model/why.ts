@@ -28,6 +28,7 @@ export interface Question {
    * | `group:billing` | Why that consumer group last began to rebalance, or waits for a crashed member |
    * | `repeats:billing`, `skips:billing` | Why it last processed records again, or passed records without processing them |
    * | `lag:billing`, `poison:billing` | Why its lag keeps growing; why a poison record crashes its members |
+   * | `overtaken:billing` | Why a partition that it is not reading has deleted records that it has not processed |
    * | `transaction:t` | The last change of that transactional id, or why its transaction has not ended |
    * | `blocked:orders-0:t` | Why that transaction keeps consumers with read_committed from reading on in the partition |
    * | `retry:7` | Why a running producer stored the records of that failed request again |

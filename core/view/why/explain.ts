@@ -28,7 +28,7 @@ import {
   type Trigger,
   unfinishedEnd,
 } from "./results/clients.ts";
-import { explainHarm, explainPoison } from "./consumers/harm.ts";
+import { explainHarm, explainOvertaking, explainPoison } from "./consumers/harm.ts";
 import { explainLag } from "./consumers/lag.ts";
 import { explainDelivery } from "./delivery.ts";
 import { diagramOf } from "./diagram.ts";
@@ -230,6 +230,7 @@ const RESOLVERS: Readonly<Record<string, Resolver>> = {
   repeats: about(groupNamed, (past, group) => explainHarm(past, group, "repeat")),
   skips: about(groupNamed, (past, group) => explainHarm(past, group, "skip")),
   poison: about(groupNamed, explainPoison),
+  overtaken: about(groupNamed, explainOvertaking),
   lag: about(groupNamed, explainLag),
   transaction: (past, name, detail, events) => {
     const changed = lastChangeOf(past, name);

@@ -3,21 +3,33 @@ import type { Action } from "../../actions/actions.ts";
 import type { ConsumerEvent } from "../../clients/consumer/consumerEvent.ts";
 import type { AssignmentChange, ProcessedRun, Seek } from "../../clients/history.ts";
 import type { WorldEvent } from "../worldEvent.ts";
+import { ExternalMembers } from "./externalMembers.ts";
+import { ExternalRequests } from "./externalRequests.ts";
+import type { ExternalRequest } from "./externalRequests.ts";
 import { GroupHistory } from "./groupHistory.ts";
 import type { Lane } from "./lane.ts";
 import type { LogSummary } from "./logSummary.ts";
-import { SAMPLE_US } from "./trend.ts";
+import { SAMPLE_US, SAMPLES_MAX } from "./trend.ts";
 
-/** A partition. Without a `topicId`, it is that of the newest topic with the name. */
+/** A partition. Without a `topicId`, it is the one that exists now. With one, `topic` may be empty. */
 export interface Place {
   readonly topic: string;
   readonly partition: number;
-  readonly topicId?: string;
+  readonly topicId?: string | null;
 }
 
 /** The ledger's record of who has processed which records, for each group and partition. */
 export class Consumption {
   readonly groups = new Map<string, GroupHistory>();
+  readonly externalMembers = new ExternalMembers(({ name, group: groupId }, { owned, atUs }) => {
+    const logs = owned.flatMap(({ topic = "", partitions, ...id }) =>
+      partitions.flatMap((partition) => this.#logOf({ topic, partition, ...id }) ?? []),
+    );
+    const group = this.groupOf(groupId, atUs);
+    group.hasOthers = true;
+    group.assign(name, logs, atUs);
+  });
+  readonly #externalRequests = new ExternalRequests();
   readonly #logOf: (place: Place) => LogSummary | undefined;
   readonly #processors = new Set<number>();
   #sampleAtUs = Infinity;
@@ -30,19 +42,23 @@ export class Consumption {
     return [...this.groups.values()].reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   }
 
-  happened({ atUs, event }: WorldEvent): void {
-    if (atUs >= this.#sampleAtUs) this.#sample(atUs);
+  happened(one: WorldEvent): void {
+    const { atUs, event } = one;
+    this.sample(atUs);
+    const external = this.#externalRequests.observe(one);
+    if (external !== undefined) return this.#served(external, atUs);
+    this.externalMembers.observe(event, atUs);
     switch (event.kind) {
       case "actionTaken":
         return this.#acted(event.action);
       case "offsetsCommitted":
-        for (const one of event.errorCode === 0 ? event.offsets : [])
-          this.#laneOf(event.groupId, one, atUs)?.commit(atUs, one.committedOffset);
+        for (const offset of event.errorCode === 0 ? event.offsets : [])
+          this.laneOf(event.groupId, offset, atUs)?.commit(atUs, offset.committedOffset);
         return;
       case "groupAssigned":
       case "groupEpochBumped":
       case "memberReconciled": {
-        const group = this.#groupOf(event.groupId, atUs);
+        const group = this.groupOf(event.groupId, atUs);
         if (group.rebalanceCount === null) {
           if (event.kind !== "groupEpochBumped") group.rebalanceCount = 0;
         } else if (event.kind !== "memberReconciled") group.rebalanceCount++;
@@ -57,23 +73,51 @@ export class Consumption {
   }
 
   processed(run: ProcessedRun): void {
-    this.#laneOf(run.group, run, run.atUs)?.process(run);
+    this.laneOf(run.group, run, run.atUs)?.process(run);
   }
 
   sought(seek: Seek): void {
     const isKnown = this.groups.get(seek.group ?? "")?.isWorkKnown;
-    if (isKnown) this.#laneOf(seek.group, seek, seek.atUs)?.seek(seek);
+    if (isKnown) this.laneOf(seek.group, seek, seek.atUs)?.seek(seek);
   }
 
   assigned(change: AssignmentChange): void {
     const { client, topic, partitions, atUs } = change;
-    const group = this.#groupOf(change.group, atUs);
+    const group = this.groupOf(change.group, atUs);
     group[this.#processors.has(client) ? "hasOthers" : "hasConsumers"] = true;
     if (change.cause === "started") group.running.add(client);
     else if (change.cause === "stopped") group.running.delete(client);
     const logs = partitions.flatMap((partition) => this.#logOf({ topic, partition }) ?? []);
     group.assign(`c${client}`, logs, atUs);
     for (const [log, lane] of group.lanes) if (!logs.includes(log)) lane.release(change);
+  }
+
+  groupOf(name: string, atUs: number): GroupHistory {
+    if (this.groups.size === 0) this.#sampleAtUs = atUs;
+    return cached(this.groups, name, () => new GroupHistory(name));
+  }
+
+  laneOf(group: string | null, place: Place, atUs: number): Lane | undefined {
+    const log = group === null ? undefined : this.#logOf(place);
+    return log && this.groupOf(group!, atUs).laneOf(log, atUs);
+  }
+
+  /** Takes the samples that are due. Events set the times, and not projections, so that every replay has the same. */
+  sample(atUs: number): void {
+    if (atUs < this.#sampleAtUs) return;
+    const next = Math.floor(atUs / SAMPLE_US) + 1;
+    const dueCount = Math.min(SAMPLES_MAX, next - Math.floor(this.#sampleAtUs / SAMPLE_US));
+    this.#sampleAtUs = next * SAMPLE_US;
+    for (const group of this.groups.values())
+      for (let count = 0; count < dueCount; count++) group.sample(atUs);
+  }
+
+  #served({ clientId, request, response, receivedAtUs }: ExternalRequest, atUs: number): void {
+    if (response === undefined) return this.externalMembers.requested(clientId, request, atUs);
+    this.externalMembers.answered(clientId, request, response, atUs);
+    if (request.api !== "produce" || response.api !== "produce" || request.acks === 0) return;
+    for (const one of response.partitions)
+      if (one.errorCode === 0) this.#logOf(one)?.acknowledgmentTimes.add(atUs, atUs - receivedAtUs);
   }
 
   #acted(action: Action): void {
@@ -88,7 +132,7 @@ export class Consumption {
 
   #reported(event: ConsumerEvent, atUs: number): void {
     const laneOf = (partition: number): Lane | undefined =>
-      this.#laneOf(event.group, { topic: event.topic, partition }, atUs);
+      this.laneOf(event.group, { topic: event.topic, partition }, atUs);
     if (event.kind === "commitFailed")
       for (const { partition, offset } of event.offsets)
         laneOf(partition)?.mark({ kind: "commitFailed", atUs, offset });
@@ -96,21 +140,5 @@ export class Consumption {
       laneOf(event.partition)?.poisoned(atUs, event.offset, event.handling === "crash");
     else if (event.kind === "positionReset" && event.fromOffset >= 0)
       laneOf(event.partition)?.jump(event.client, atUs, [event.fromOffset, event.toOffset]);
-  }
-
-  #groupOf(name: string, atUs: number): GroupHistory {
-    if (this.groups.size === 0) this.#sampleAtUs = atUs;
-    return cached(this.groups, name, () => new GroupHistory(name));
-  }
-
-  #laneOf(group: string | null, place: Place, atUs: number): Lane | undefined {
-    const log = group === null ? undefined : this.#logOf(place);
-    return log && this.#groupOf(group!, atUs).laneOf(log, atUs);
-  }
-
-  /** Events set the times, and not projections, so that every replay has the same samples. */
-  #sample(atUs: number): void {
-    this.#sampleAtUs = (Math.floor(atUs / SAMPLE_US) + 1) * SAMPLE_US;
-    for (const group of this.groups.values()) group.sample(atUs);
   }
 }

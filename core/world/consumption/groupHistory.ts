@@ -13,8 +13,6 @@ const HARMS_MAX = 200;
 const REPORTS_MAX = 120;
 /** The objects behind a harm or a report, as measured in V8. */
 const ITEM_BYTES = 300;
-/** Only commits reveal a real program's progress, and Kafka's consumer commits every five seconds. */
-const [WORK_WINDOW_US, COMMIT_WINDOW_US] = [1_500_000, 5_000_000];
 
 /** What one group has processed and committed during the whole run. */
 export class GroupHistory {
@@ -36,6 +34,7 @@ export class GroupHistory {
   rebalanceCount: number | null = null;
   /** The partitions that each member reads, by its name. */
   readonly members = new Map<string, ReadonlySet<string>>();
+  #firstGeneration = 0;
   readonly #trend = new Trend();
   readonly #harms: Record<Harm["kind"], Harm[]> = { repeat: [], skip: [] };
   /** The time at which the group first read each topic. */
@@ -93,7 +92,7 @@ export class GroupHistory {
 
   laneOf(log: LogSummary, atUs: number): Lane {
     return cached(this.lanes, log, () => {
-      const lane = new Lane(log, (harm) => this.#harmed(harm));
+      const lane = new Lane(log, this);
       // With "latest", a group misses the first records of a partition that is added later.
       if (log.createdAtUs > cached(this.#sinceUs, log.topic, () => atUs)) lane.owesAll();
       for (const [member, keys] of this.members)
@@ -117,17 +116,27 @@ export class GroupHistory {
     }
   }
 
+  harmed(harm: Harm): void {
+    const harms = this.#harms[harm.kind];
+    if (harms.push(harm) > HARMS_MAX) harms.shift();
+  }
+
+  /** Counts the rebalances of a real broker's group from its generation. */
+  polled(generation: number): void {
+    this.#firstGeneration ||= generation;
+    this.rebalanceCount = Math.max(this.rebalanceCount ?? 0, generation - this.#firstGeneration);
+  }
+
   sample(atUs: number): void {
     const lanes = this.current;
-    const windowUs = this.isWorkKnown ? WORK_WINDOW_US : COMMIT_WINDOW_US;
     const total = { written: 0, reached: 0, lag: 0 };
     for (const { progress, trend, lag } of lanes) {
-      trend.add(progress, windowUs);
+      trend.add(progress, this.isWorkKnown);
       total.written += progress.written;
       total.reached += progress.reached;
       total.lag += lag;
     }
-    this.#trend.add(total, windowUs);
+    this.#trend.add(total, this.isWorkKnown);
     this.lagLine.moveTo(atUs, total.lag);
     this.choice = chooseLanes(lanes, this.choice);
     const idle = [...this.running].filter((client) => !this.members.has(`c${client}`));
@@ -139,10 +148,5 @@ export class GroupHistory {
   #sum(valueOf: (lane: Lane) => number): number {
     const lanes = this.isWorkKnown ? [...this.lanes.values()] : [];
     return lanes.reduce((total, lane) => total + valueOf(lane), 0);
-  }
-
-  #harmed(harm: Harm): void {
-    const harms = this.#harms[harm.kind];
-    if (harms.push(harm) > HARMS_MAX) harms.shift();
   }
 }

@@ -56,6 +56,11 @@ interface Reader {
   hasLeft: boolean;
 }
 
+interface LaneGroup {
+  readonly isWorkKnown: boolean;
+  harmed(harm: Harm): void;
+}
+
 export const MARKS_MAX = 32;
 const LANE_BYTES = 3_000;
 
@@ -82,7 +87,7 @@ export class Lane {
   missedCount = 0;
   /** The change with which a reader last lost the partition. */
   lastLoss: AssignmentChange | null = null;
-  readonly #report: (harm: Harm) => void;
+  readonly #group: LaneGroup;
   readonly #readers = new Map<number, Reader>();
   /** The offset at which the group started. */
   #origin: number | null = null;
@@ -93,9 +98,9 @@ export class Lane {
   #furthest = 0;
   #upset: Upset | null = null;
 
-  constructor(log: LogSummary, report: (harm: Harm) => void) {
+  constructor(log: LogSummary, group: LaneGroup) {
     this.log = log;
-    this.#report = report;
+    this.#group = group;
   }
 
   /** Until the first commit, the offset at which the group started. */
@@ -117,6 +122,12 @@ export class Lane {
   get backlog(): number {
     const { written, reached } = this.progress;
     return written - reached;
+  }
+
+  /** Whether the log has deleted the record at which a group without a reader would resume. */
+  get isOvertaken(): boolean {
+    const isIdle = this.#readers.size === 0 && this.owners.current === null;
+    return isIdle && this.log.recordsIn([this.progress.reached, this.log.startOffset]).length > 0;
   }
 
   /** The repeated records that are still ahead of the commit. */
@@ -272,7 +283,8 @@ export class Lane {
     const passed = this.#passed ?? floor;
     this.#passed = floor;
     if (floor > (this.poison?.offset ?? Infinity)) this.poison = null;
-    if (floor > passed) this.#skip(this.log.recordsIn([passed, floor]), atUs, this.#upset);
+    if (floor > passed && this.#group.isWorkKnown)
+      this.#skip(this.log.recordsIn([passed, floor]), atUs, this.#upset);
   }
 
   #skip(records: readonly Range[], atUs: number, cause: Upset | null): void {
@@ -293,6 +305,14 @@ export class Lane {
     client: number,
     cause: Upset | null,
   ): void {
-    this.#report({ kind, log: this.log, atUs, offsets, client, commit: this.commits.last, cause });
+    this.#group.harmed({
+      kind,
+      log: this.log,
+      atUs,
+      offsets,
+      client,
+      commit: this.commits.last,
+      cause,
+    });
   }
 }

@@ -30,7 +30,9 @@ export class Line {
   moveTo(atUs: number, value: number, sinceUs: number = atUs): void {
     const [before, last] = [this.#points.at(-2), this.#points.at(-1)];
     if (last?.[1] === value) return;
-    if (last !== undefined && sinceUs - last[0] > FLAT_US) this.add([sinceUs, last[1]]);
+    // A line that is first observed at a value does not rise to it.
+    if (before === undefined && last?.[0] === atUs) this.#points.pop();
+    else if (last !== undefined && sinceUs - last[0] > FLAT_US) this.add([sinceUs, last[1]]);
     else if (before !== undefined && atUs - before[0] < RESOLUTION_US && before[1] !== last![1])
       this.#points.pop();
     this.add([atUs, value]);

@@ -1,18 +1,12 @@
-import { OWN_CLIENT_ID } from "../../../base/ids.ts";
 import { topicOfId } from "../../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../../metadata/index.ts";
 import type { WorldEvent } from "../../../sim/index.ts";
 import { readBatchHeader, splitBatches } from "../../../wire/index.ts";
-import type { ClientRequest, ResponseOf } from "../../../wire/index.ts";
+import type { ResponseOf } from "../../../wire/index.ts";
+import { ExternalRequests } from "../../../world/consumption/externalRequests.ts";
 import type { ExternalClientsView } from "../../model/clients.ts";
 import type { WorldSource } from "../../source.ts";
-import { ExternalMembers } from "./externalMembers.ts";
 import { ExternalProducers } from "./externalProducers.ts";
-
-interface Pending {
-  readonly clientId: string;
-  readonly request: ClientRequest;
-}
 
 /** Newer requests identify a topic by its id. */
 interface Fetched {
@@ -30,41 +24,23 @@ interface Consumer {
 
 /** Infers the state of external clients from their requests, because the simulator cannot look inside them. */
 export class ExternalClientViews {
-  readonly #clientIds = new Set<string>();
-  /** By connection, oldest first. */
-  readonly #pending = new Map<number, Pending[]>();
-  readonly #members = new ExternalMembers();
+  readonly #requests = new ExternalRequests();
   readonly #producers = new ExternalProducers();
   readonly #consumers = new Map<string, Consumer>();
 
-  observe({ event, atUs }: WorldEvent): void {
-    if (event.kind === "actionTaken" && event.action.kind === "connect") {
-      if (event.action.clientId !== OWN_CLIENT_ID) this.#clientIds.add(event.action.clientId);
-    } else if (event.kind === "requestReceived") {
-      const { connection, request } = event;
-      const clientId = event.clientId ?? "";
-      if (!this.#clientIds.has(clientId)) return;
-      const earlier = this.#pending.get(connection) ?? [];
-      this.#pending.set(connection, [...earlier, { clientId, request }]);
-      this.#members.requested(clientId, request, atUs);
-      this.#producers.requested(clientId, request);
-    } else if (event.kind === "requestAnswered") {
-      const queue = this.#pending.get(event.connection);
-      const pending = queue?.shift();
-      if (queue?.length === 0) this.#pending.delete(event.connection);
-      if (pending === undefined) return;
-      const { clientId, request } = pending;
-      const { response } = event;
-      this.#members.answered(clientId, request, response, atUs);
-      this.#producers.answered(clientId, request, response);
-      if (request.api === "fetch" && response.api === "fetch")
-        this.#fetched(clientId, request.isolationLevel === 1, response);
-    } else this.#members.observe(event, atUs);
+  observe(one: WorldEvent): void {
+    const external = this.#requests.observe(one);
+    if (external === undefined) return;
+    const { clientId, request, response } = external;
+    if (response === undefined) return this.#producers.requested(clientId, request);
+    this.#producers.answered(clientId, request, response);
+    if (request.api === "fetch" && response.api === "fetch")
+      this.#fetched(clientId, request.isolationLevel === 1, response);
   }
 
   /** Null until an external client has connected. */
-  of({ clients }: WorldSource, { topics }: ClusterMetadata): ExternalClientsView | null {
-    if (this.#clientIds.size === 0) return null;
+  of({ clients, ledger }: WorldSource, { topics }: ClusterMetadata): ExternalClientsView | null {
+    if (this.#requests.clientIds.size === 0) return null;
     const nameOf = (topic: string, topicId: string): string =>
       topic || (topicOfId(topics, topicId)?.topic ?? "");
     const isConnected = ({ clientId }: { readonly clientId: string }): boolean =>
@@ -78,7 +54,16 @@ export class ExternalClientViews {
       })),
     }));
     return {
-      members: this.#members.views(nameOf),
+      members: ledger.consumption.externalMembers.all.map((member) => ({
+        ...member,
+        changes: member.changes.map(({ owned, ...rest }) => ({
+          ...rest,
+          topics: owned.map(({ topic = "", topicId = "", partitions }) => ({
+            topic: nameOf(topic, topicId),
+            partitions,
+          })),
+        })),
+      })),
       producers: this.#producers.views.filter(isConnected),
       consumers: consumers.filter(isConnected),
     };

@@ -105,12 +105,34 @@ const LOAD_ACTIONS: readonly (Action["kind"] | undefined)[] = [
   "resetOffsets",
 ];
 
-/** Describes a growing lag after an action on the clients. */
-export function lagAfterAction(scene: Scene): Sentences | null {
+/** The commands that change how much a group has to read. */
+const LOAD_COMMANDS: readonly string[] = ["createPartitions", "alterTopic", "deleteRecords"];
+
+/** Describes a group that falls behind, after an action that bears on that. */
+export function fallingBehind(scene: Scene): Sentences | null {
   const { action } = scene;
-  const isGrown = action?.kind === "admin" && action.command.kind === "createPartitions";
-  const sentences = isGrown || LOAD_ACTIONS.includes(action?.kind) ? lagGrowing(scene) : null;
+  const isRelated =
+    action?.kind === "admin"
+      ? LOAD_COMMANDS.includes(action.command.kind)
+      : LOAD_ACTIONS.includes(action?.kind);
+  const sentences = isRelated ? (overtaken(scene) ?? lagGrowing(scene)) : null;
   return sentences && { ...sentences, rank: "consumer" };
+}
+
+/** Such records count as skipped only once a member has moved past them. */
+function overtaken({ consumerGroups = [] }: Scene): Sentences | null {
+  for (const group of consumerGroups) {
+    const lane = group.isWorkKnown
+      ? group.current.find(({ isOvertaken }) => isOvertaken)
+      : undefined;
+    if (lane !== undefined)
+      return {
+        what: say`${partitionNoun(lane.log)} has deleted records that group ${group.name} has not processed.`,
+        why: say`The log starts at offset ${lane.log.startOffset}, and the group has reached offset ${lane.progress.reached}.`,
+        subject: subjectOf("overtaken", group),
+      };
+  }
+  return null;
 }
 
 export function lagGrowing({ consumerGroups = [] }: Scene): Sentences | null {

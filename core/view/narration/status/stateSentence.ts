@@ -17,7 +17,7 @@ import {
   entryWaiting,
   entryWithheld,
 } from "./entrySentence.ts";
-import { lagAfterAction, lagGrowing } from "./consumerHarm.ts";
+import { fallingBehind, lagGrowing } from "./consumerHarm.ts";
 import { campaignsAlone, withoutLeader } from "./electionSentence.ts";
 import { harmSentence, ruleBroken, takesNoWrites, userPartitions } from "./harmSentence.ts";
 import { JOINT_RULE } from "../majority.ts";
@@ -79,6 +79,7 @@ const KINDS: readonly Kind[] = [
   withoutLeader,
   leaderPaused,
   leaderAlone,
+  fallingBehind,
   entryWithheld,
   (scene) =>
     isJoint(scene) && scene.quorum ? entryShort(scene, leaderOf(scene), scene.quorum.index) : null,
@@ -98,7 +99,6 @@ const KINDS: readonly Kind[] = [
   catchingUp,
   moving,
   rebalancing,
-  lagAfterAction,
   ...[lastFault, nodesUnavailable, faultyLink, lossyNetwork, faultyDisk].map(routine),
   ...[underReplicated, skewedClock, lagGrowing, traffic].map(routine),
 ];

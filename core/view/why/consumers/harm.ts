@@ -1,22 +1,23 @@
 /** Why a group processed records twice or never, and why a poison record stops it. */
 import type { GroupHistory } from "../../../world/consumption/groupHistory.ts";
 import type { Harm, Upset } from "../../../world/consumption/lane.ts";
+import type { LogSummary } from "../../../world/consumption/logSummary.ts";
 import { clientName } from "../../cluster/eventContext.ts";
 import { commitFailure } from "../../narration/events/consumerEventView.ts";
 import { clientNoun, offsetRange, partitionNoun, say, seconds } from "../../narration/richText.ts";
 import { deed } from "../action.ts";
 import { type Answer, answer, type Finding, forgotten, opening } from "../answer.ts";
-import { type Reasons, shown, stated, tell } from "../answer.ts";
+import { type Reasons, sentenceOf, shown, tell } from "../answer.ts";
 import { type Marks, step } from "../diagram.ts";
 import { isAbout } from "../fetch.ts";
 import type { EventOf, Past } from "../past.ts";
 import { rebalanceCause, triggersOf } from "../results/clients.ts";
-import { consumerStep, crashOf, missedDeadline, poisonCrash } from "./member.ts";
+import { consumerStep, crashOf, missedDeadline, poisonCrash, withoutReader } from "./member.ts";
 
 /** Explains the latest repeat or skip. Null if the group has had none. */
 export function explainHarm(past: Past, group: GroupHistory, kind: Harm["kind"]): Answer | null {
   const isRepeat = kind === "repeat";
-  const title = `Why did group ${group.name} ${isRepeat ? "process records again" : "never process some records"}?`;
+  const title = `Why did group ${group.name} ${isRepeat ? "process records again" : "skip records"}?`;
   const harm = group.lastHarm(kind, past.atUs);
   if (harm === undefined) return group.hasForgotten(kind) ? forgotten(title) : null;
   const reasons = (isRepeat ? repeatReasons : skipReasons)(past, group.name, harm);
@@ -130,11 +131,11 @@ function skipReasons(past: Past, group: string, harm: Harm): Reasons {
       ];
     case "deleted": {
       const policy = reset === null ? "" : `=${reset.event.policy}`;
-      const last = commit === undefined ? "" : `, whose last commit was offset ${commit[1]},`;
+      const from = commit?.[1] === offsets[0] ? ` from the last commit, offset ${offsets[0]},` : "";
       return [
-        opening(tell`${deletionOf(past, harm)} before the group${last} had read it`),
+        opening(tell`${deletionOf(past, log, offsets[0])} before the group had read it`),
         shown(
-          tell`Instead of an OffsetOutOfRangeException, auto.offset.reset${policy} moved ${c} to offset ${reset?.event.toOffset ?? offsets[1]}`,
+          tell`To avoid an OffsetOutOfRangeException, auto.offset.reset${policy} moved ${c}${from} to offset ${reset?.event.toOffset ?? offsets[1]}`,
           consumerStep(reset),
         ),
       ];
@@ -144,8 +145,25 @@ function skipReasons(past: Past, group: string, harm: Harm): Reasons {
   }
 }
 
-/** A clause such as "retention deleted offset 51 of orders-0". */
-function deletionOf(past: Past, { log, offsets: [offset] }: Harm): Finding {
+/** Explains why a log starts after the position of a group that does not read it. Null if none does. */
+export function explainOvertaking(past: Past, { name, current }: GroupHistory): Answer | null {
+  const lane = current.find(({ isOvertaken }) => isOvertaken);
+  if (lane === undefined) return null;
+  const { log, lastLoss, progress } = lane;
+  return answer(
+    "skipped",
+    `Why has ${log.key} deleted records that group ${name} has not processed?`,
+    [
+      opening(
+        tell`${deletionOf(past, log, progress.reached)}, because a log does not wait for its consumers`,
+      ),
+      withoutReader(past, log, lastLoss),
+    ],
+  );
+}
+
+/** A clause such as "the topic's retention.ms deleted offset 51 of orders-0". */
+function deletionOf(past: Past, log: LogSummary, offset: number): Finding {
   const record = tell`offset ${offset} of ${partitionNoun(log)}`;
   const isPast = ({ atUs, event }: EventOf<"logStartMoved">): boolean =>
     atUs >= log.createdAtUs && isAbout(event, log) && event.from <= offset && offset < event.to;
@@ -156,13 +174,10 @@ function deletionOf(past: Past, { log, offsets: [offset] }: Harm): Finding {
     ({ event }) => isAbout(event, log) && event.toOffset === moved.event.to,
   );
   const why = say`The log start offset moved to ${moved.event.to}.`;
-  const actor = expired === null ? "a DeleteRecords request" : expired.event.option;
-  return stated(
-    moved,
-    tell`${{ text: actor, ref: partitionNoun(log).ref }} deleted ${record}`,
-    why,
-    { tone: "warn" },
-  );
+  const actor =
+    expired === null ? "a DeleteRecords request" : `the topic's ${expired.event.option}`;
+  const deleted = tell`${actor} deleted ${record}`;
+  return shown(deleted, step(moved, sentenceOf(opening(deleted)), why, { tone: "warn" }));
 }
 
 function resetOf(past: Past, group: string, { atUs }: Upset): Finding {

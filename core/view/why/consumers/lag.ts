@@ -7,7 +7,7 @@ import { ratesText } from "../../narration/status/consumerHarm.ts";
 import { deed } from "../action.ts";
 import { type Answer, answer, type Finding, opening, shown, tell } from "../answer.ts";
 import type { Past } from "../past.ts";
-import { because, consumerStep, crashOf, deedOn, missedDeadline, workChange } from "./member.ts";
+import { withoutReader, workChange } from "./member.ts";
 
 /** Null unless the group's lag keeps growing. */
 export function explainLag(past: Past, group: GroupHistory): Answer | null {
@@ -15,29 +15,11 @@ export function explainLag(past: Past, group: GroupHistory): Answer | null {
   if (report === undefined || report.atUs < past.atUs - 2 * SAMPLE_US) return null;
   const title = `Why does the lag of group ${group.name} keep growing?`;
   const rates = tell`${ratesText(group, report)}`;
-  const stuck = withoutReader(past, report) ?? hotKey(past, report);
+  const stuck =
+    report.owner === null
+      ? withoutReader(past, report.lane.log, report.lastLoss)
+      : hotKey(past, report);
   return answer("lagging", title, stuck ? [opening(stuck), rates] : [rates, limitOf(past, report)]);
-}
-
-/** Why the partition with the largest backlog is not being read. Null if it is. */
-function withoutReader(past: Past, { lane, owner, lastLoss }: LagReport): Finding | null {
-  if (owner !== null) return null;
-  const unread = tell`${partitionNoun(lane.log)} has no reader`;
-  if (lastLoss === null) return unread;
-  const { client, atUs, cause } = lastLoss;
-  if (cause === "crashed") return because(unread, crashOf(past, client, atUs));
-  if (cause === "left") return tell`${unread} since ${missedDeadline(past, client, atUs)}`;
-  if (cause !== "stopped") return tell`${unread} while the group rebalances`;
-  const failed = past.last(
-    "consumerFailed",
-    (one) => one.atUs === atUs && one.event.client === client,
-  );
-  return because(
-    unread,
-    failed
-      ? shown(tell`${clientNoun(client)} has failed`, consumerStep(failed))
-      : deedOn(past, client, atUs, ({ kind }) => kind === "stopClient" || kind === "restartClient"),
-  );
 }
 
 /** Null unless one partition lags, and a producer of its topic has a hot key. */

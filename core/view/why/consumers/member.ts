@@ -1,9 +1,11 @@
 /** Why a member of a consumer group crashed, stopped or left. */
 import type { ConsumerEvent } from "../../../clients/consumer/consumerEvent.ts";
+import type { AssignmentChange } from "../../../clients/history.ts";
 import type { Action, CausedEvent } from "../../../sim/index.ts";
 import { clientName } from "../../cluster/eventContext.ts";
 import { consumerEventView } from "../../narration/events/consumerEventView.ts";
 import { clientNoun, count, duration, partitionNoun } from "../../narration/richText.ts";
+import type { TopicPartition } from "../../narration/richText.ts";
 import { deed } from "../action.ts";
 import { type Finding, shown, tell } from "../answer.ts";
 import { type Marks, type Maybe, step } from "../diagram.ts";
@@ -92,4 +94,28 @@ export function ownDeparture(past: Past, client: string, sinceId: number): Findi
   if (isKind(one, "poisonRead")) return one.event.handling === "crash" ? poisonCrash(one) : null;
   const missed = one as EventOf<"pollDeadlineMissed">;
   return shown(tell`${client} missed its poll deadline`, slowPoll(past, missed));
+}
+
+/** Why a partition is not being read. */
+export function withoutReader(
+  past: Past,
+  place: TopicPartition,
+  lastLoss: AssignmentChange | null,
+): Finding {
+  const unread = tell`${partitionNoun(place)} has no reader`;
+  if (lastLoss === null) return unread;
+  const { client, atUs, cause } = lastLoss;
+  if (cause === "crashed") return because(unread, crashOf(past, client, atUs));
+  if (cause === "left") return tell`${unread} since ${missedDeadline(past, client, atUs)}`;
+  if (cause !== "stopped") return tell`${unread} while the group rebalances`;
+  const failed = past.last(
+    "consumerFailed",
+    (one) => one.atUs === atUs && one.event.client === client,
+  );
+  return because(
+    unread,
+    failed
+      ? shown(tell`${clientNoun(client)} has failed`, consumerStep(failed))
+      : deedOn(past, client, atUs, ({ kind }) => kind === "stopClient" || kind === "restartClient"),
+  );
 }

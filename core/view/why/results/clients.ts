@@ -148,10 +148,20 @@ export function explainCrashedClient(past: Past, last: Trigger | Change): Answer
   const { event } = last;
   const changes: readonly (Trigger | Change)[] =
     event.kind === "transactionChanged" ? [last] : triggersOf(past, event.groupId);
+  // A client that starts again joins as a new member, while its group still waits for the old one.
+  const settled = past
+    .events("groupGenerationFormed", "groupEmptied", "groupRebalanceBegan", "groupEpochBumped")
+    .findLast(
+      ({ event: one }) =>
+        Reflect.get(one, "groupId") === Reflect.get(event, "groupId") &&
+        Reflect.get(one, "reason") !== "memberJoined",
+    );
+  const sinceId =
+    event.kind === "transactionChanged" ? last.id : Math.min(last.id, settled?.id ?? 0);
   const crash = past.last(
     "actionTaken",
     (one) =>
-      one.id > last.id &&
+      one.id > sinceId &&
       isCrash(one.event.action) &&
       (changes.some((change) => concerns(past, one, change)) ||
         ("groupId" in event && Reflect.get(startOf(past, one) ?? {}, "group") === event.groupId)),
@@ -159,7 +169,7 @@ export function explainCrashedClient(past: Past, last: Trigger | Change): Answer
   const poison = past.last(
     "poisonRead",
     (one) =>
-      one.id > (crash ?? last).id &&
+      one.id > (crash?.id ?? sinceId) &&
       one.event.handling === "crash" &&
       "groupId" in event &&
       one.event.group === event.groupId,

@@ -1,8 +1,7 @@
-import { decodeAssignment, decodeOwnedPartitions } from "../../../clients/consumerProtocol.ts";
-import type { Assignment } from "../../../clients/consumerProtocol.ts";
-import type { WorldEvent } from "../../../sim/index.ts";
-import type { ClientRequest, Response } from "../../../wire/index.ts";
-import type { ExternalChangeView, ExternalMemberView } from "../../model/clients.ts";
+import { decodeAssignment, decodeOwnedPartitions } from "../../clients/consumerProtocol.ts";
+import type { Assignment } from "../../clients/consumerProtocol.ts";
+import type { WorldEvent } from "../worldEvent.ts";
+import type { ClientRequest, Response } from "../../wire/index.ts";
 
 /** The consumer protocol (KIP-848) identifies a topic by its id, and the classic protocol by its name. */
 interface Owned {
@@ -11,11 +10,19 @@ interface Owned {
   readonly partitions: readonly number[];
 }
 
-interface Change extends Omit<ExternalChangeView, "topics"> {
+interface Change {
+  readonly atUs: number;
+  readonly cause: "started" | "rebalanced" | "stopped" | "removed";
   readonly owned: readonly Owned[];
 }
 
-interface Member extends Omit<ExternalMemberView, "changes"> {
+export interface ExternalMember {
+  /** The client id, followed by a number such as "#2" if an earlier member had the same one. */
+  readonly name: string;
+  readonly clientId: string;
+  readonly group: string;
+  readonly memberId: string;
+  readonly protocol: "classic" | "consumer";
   readonly changes: Change[];
 }
 
@@ -26,10 +33,15 @@ const FORMER_MEMBERS_MAX = 20;
 /** Follows the partitions that each external member of a consumer group reads. */
 export class ExternalMembers {
   /** The current members, by group and member id. */
-  readonly #members = new Map<string, Member>();
-  #former: readonly Member[] = [];
+  readonly #members = new Map<string, ExternalMember>();
+  #former: readonly ExternalMember[] = [];
   /** The number of members so far, by group and client id. */
   readonly #counts = new Map<string, number>();
+  readonly #onChange: (member: ExternalMember, change: Change) => void;
+
+  constructor(onChange: (member: ExternalMember, change: Change) => void) {
+    this.#onChange = onChange;
+  }
 
   requested(clientId: string, request: ClientRequest, atUs: number): void {
     if (!("groupId" in request)) return;
@@ -40,11 +52,12 @@ export class ExternalMembers {
       // An eager member has given up its partitions, whereas a cooperative one lists those that it keeps.
       const [protocol] = request.protocols;
       const owned = ownedOf(protocol ? decodeOwnedPartitions(protocol.metadata) : null);
-      change(this.#join(clientId, group, request.memberId, "classic", atUs), owned, atUs);
+      this.#assign(this.#join(clientId, group, request.memberId, "classic", atUs), owned, atUs);
     } else if (request.api === "consumerGroupHeartbeat") {
       const member = this.#members.get(`${group} ${request.memberId}`);
       if (request.memberEpoch < 0) this.#remove(group, request.memberId, "stopped", atUs);
-      else if (member && request.topicPartitions) change(member, request.topicPartitions, atUs);
+      else if (member && request.topicPartitions)
+        this.#assign(member, request.topicPartitions, atUs);
     }
   }
 
@@ -52,7 +65,7 @@ export class ExternalMembers {
     if (!("errorCode" in response) || response.errorCode !== 0) return;
     if (request.api === "syncGroup" && response.api === "syncGroup") {
       const member = this.#join(clientId, request.groupId, request.memberId, "classic", atUs);
-      change(member, ownedOf(decodeAssignment(response.assignment)), atUs);
+      this.#assign(member, ownedOf(decodeAssignment(response.assignment)), atUs);
     } else if (request.api === "consumerGroupHeartbeat" && response.api === request.api) {
       const memberId = response.memberId ?? request.memberId;
       if (request.memberEpoch >= 0)
@@ -74,26 +87,17 @@ export class ExternalMembers {
     }
   }
 
-  views(nameOf: (topic: string, topicId: string) => string): readonly ExternalMemberView[] {
-    return [...this.#former, ...this.#members.values()].map((member) => ({
-      ...member,
-      changes: member.changes.map(({ owned, ...rest }) => ({
-        ...rest,
-        topics: owned.map(({ topic = "", topicId = "", partitions }) => ({
-          topic: nameOf(topic, topicId),
-          partitions,
-        })),
-      })),
-    }));
+  get all(): readonly ExternalMember[] {
+    return [...this.#former, ...this.#members.values()];
   }
 
   #join(
     clientId: string,
     group: string,
     memberId: string,
-    protocol: Member["protocol"],
+    protocol: ExternalMember["protocol"],
     atUs: number,
-  ): Member {
+  ): ExternalMember {
     const known = this.#members.get(`${group} ${memberId}`);
     if (known !== undefined) return known;
     const count = (this.#counts.get(`${group} ${clientId}`) ?? 0) + 1;
@@ -108,16 +112,20 @@ export class ExternalMembers {
   #remove(group: string, memberId: string, cause: Change["cause"], atUs: number): void {
     const member = this.#members.get(`${group} ${memberId}`);
     if (member === undefined) return;
-    member.changes.push({ atUs, cause, owned: [] });
+    this.#change(member, { atUs, cause, owned: [] });
     this.#members.delete(`${group} ${memberId}`);
     this.#former = [...this.#former, member].slice(-FORMER_MEMBERS_MAX);
   }
-}
 
-function change({ changes }: Member, owned: readonly Owned[], atUs: number): void {
-  if (JSON.stringify(owned) === JSON.stringify(changes.at(-1)?.owned)) return;
-  changes.push({ atUs, cause: "rebalanced", owned });
-  if (changes.length > CHANGES_MAX) changes.shift();
+  #assign(member: ExternalMember, owned: readonly Owned[], atUs: number): void {
+    if (JSON.stringify(owned) !== JSON.stringify(member.changes.at(-1)?.owned))
+      this.#change(member, { atUs, cause: "rebalanced", owned });
+  }
+
+  #change(member: ExternalMember, change: Change): void {
+    if (member.changes.push(change) > CHANGES_MAX) member.changes.shift();
+    this.#onChange(member, change);
+  }
 }
 
 const ownedOf = (assignment: Assignment | null): readonly Owned[] =>
