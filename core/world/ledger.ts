@@ -158,9 +158,7 @@ export class Ledger {
         if (event.asLeader) this.#logOn(one.node, event)?.summary.committed(one.atUs, event.to);
         return;
       case "segmentsCompacted":
-        for (const range of event.removed ?? [])
-          this.#logOn(one.node, event)?.summary.emptied(range);
-        return;
+        return this.#logOn(one.node, event)?.summary.compacted(one.node, event.removed ?? []);
       case "commandApplied":
         return this.#applied(one, event);
       case "requestReceived":
@@ -294,6 +292,7 @@ export class Ledger {
     const log = this.logOf(event);
     if (log === undefined) return;
     log.ends[node] ??= 0;
+    if (node === to) log.summary.leader = node;
     if (node !== to || log.metadata.group > 0) return;
     // A restarted leader resumes its epoch only if it has no followers.
     const isResumed = leaderEpoch === log.leaderEpoch && log.metadata.replicas.length === 1;

@@ -79,6 +79,12 @@ test("changes between two polls become events", () => {
   );
 });
 
+test("an observed group has lanes with their owners", () => {
+  const [group] = observedAt(20_000_000).consumption!;
+  expect(group).toMatchObject({ group: "readers", isWorkKnown: false });
+  expect(group!.lanes[0]!.owners.at(-1)).toMatchObject({ owner: "c2" });
+});
+
 test("a broker with a lost disk is shown as out of service, not as standalone", () => {
   const lost = createWorld(threeBrokers(7));
   lost.runUntil(4_000_000);

@@ -24,7 +24,7 @@ export const SITUATIONS = {
     `startConsumer c3 orders group=readers workMs=50
     run until=8s
     setWork c3 200
-    run until=22s`,
+    run until=16s`,
   ),
   storm: withOrders(
     ONE,
@@ -39,9 +39,9 @@ export const SITUATIONS = {
     "recordsPerSecond=10",
     `startConsumer c3 orders group=readers workMs=20 groupProtocol=consumer
     startConsumer c4 orders group=readers workMs=20 groupProtocol=consumer
-    run until=13s
-    restartClient c3
-    run until=28s`,
+    run until=13400ms
+    stopClient c3
+    run until=20s`,
   ),
   duplicates: withOrders(
     ONE,
@@ -50,7 +50,7 @@ export const SITUATIONS = {
     startConsumer c4 orders group=readers
     run until=10800ms
     stopClient c3 crash
-    run until=24s`,
+    run until=21s`,
   ),
   skips: withOrders(
     ONE,
@@ -68,7 +68,7 @@ export const SITUATIONS = {
     `${[3, 4, 5, 6, 7].map((at) => `startConsumer c${at} orders group=readers workMs=90`).join("\n")}
     run until=10s
     setLoad c2 hotKeyPercent=80
-    run until=24s`,
+    run until=20s`,
   ),
   poison: withOrders(
     ONE,
@@ -76,7 +76,7 @@ export const SITUATIONS = {
     `startConsumer c3 orders group=readers workMs=20 commit=after
     run until=8s
     produce orders 0 key=p value=<poison>
-    run until=32s`,
+    run until=18s`,
   ),
   retention: withOrders(
     `${ONE} configs=(retention.ms=3000 segment.bytes=2000)`,

@@ -30,6 +30,8 @@ export class LogSummary {
   readonly key: PartitionKey;
   readonly createdAtUs: number;
   isDeleted = false;
+  /** The last replica that has led the partition. */
+  leader = 0;
   /** The high watermark. */
   readonly written = new Line();
   /** The log start offset. */
@@ -37,8 +39,10 @@ export class LogSummary {
   readonly acknowledgmentTimes = new Peaks();
   /** The ids of all that the log has had, except what a leader has dropped. */
   readonly #stored = new Ranges();
-  /** The ids of markers, and of aborted and compacted records. */
+  /** The ids of markers and aborted records, and of any other gap that a consumer has met. */
   readonly #gaps = new Ranges();
+  /** The ids that each replica has removed, because replicas compact on their own. */
+  readonly #compacted = new Map<number, Ranges>();
   /** The records of each producer's open transaction. */
   readonly #open = new Map<number, Ranges>();
 
@@ -61,7 +65,8 @@ export class LogSummary {
   get sizeBytes(): number {
     const { written, deleted, acknowledgmentTimes } = this;
     const pointCount = written.length + deleted.length + acknowledgmentTimes.points.length;
-    return (pointCount + this.#stored.all.length + this.#gaps.all.length) * PAIR_BYTES;
+    const sets = [this.#stored, this.#gaps, ...this.#compacted.values()];
+    return sets.reduce((sum, { all }) => sum + all.length, pointCount) * PAIR_BYTES;
   }
 
   /** The ids of the offsets in a range. */
@@ -79,7 +84,10 @@ export class LogSummary {
 
   /** The ids of the records that a consumer could have got from a range of offsets. */
   recordsIn(offsets: Range): Range[] {
-    return this.idsIn(offsets).flatMap((ids) => this.#gaps.outside(ids));
+    const compacted = this.#compacted.get(this.leader);
+    return this.idsIn(offsets)
+      .flatMap((ids) => this.#gaps.outside(ids))
+      .flatMap((ids) => compacted?.outside(ids) ?? [ids]);
   }
 
   appended(
@@ -99,6 +107,11 @@ export class LogSummary {
   /** Notes that these offsets have no records. */
   emptied(offsets: Range): void {
     for (const ids of this.idsIn(offsets)) this.#gaps.add(ids);
+  }
+
+  compacted(node: number, removed: readonly Range[]): void {
+    const compacted = cached(this.#compacted, node, () => new Ranges());
+    for (const ids of removed.flatMap((offsets) => this.idsIn(offsets))) compacted.add(ids);
   }
 
   truncated(atUs: number, offset: number): void {

@@ -36,12 +36,10 @@ export class Strokes {
 
   /** Returns whether the work starts a stroke. */
   worked(kind: "first" | "repeat", client: number, from: Point, to: Point): boolean {
-    const open = this.all.findLast(
-      (one, at) =>
-        at >= this.all.length - OPEN_COUNT &&
-        one.kind === kind &&
-        one.line.last![1] === from[1] &&
-        (this.#head === from[1] || one.client === client),
+    // Two members work side by side while one that has left finishes its poll.
+    const own = this.all.slice(-OPEN_COUNT).findLast((one) => one.client === client);
+    const open = [this.all.at(-1), own].find(
+      (one) => one?.kind === kind && one.line.last![1] === from[1],
     );
     if (open === undefined && kind === "repeat" && this.#head > from[1])
       this.#add("rewind", client, [from[0], this.#head], from);

@@ -2,14 +2,14 @@ import { expect, test } from "vitest";
 import { decodeOwnedPartitions, encodeSubscription } from "../../../clients/consumerProtocol.ts";
 import { createWorld } from "../../../world/world.ts";
 import { ScriptedRun } from "../../../report/testing/scriptedRun.ts";
-import type { ExternalClientsView } from "../../model/clients.ts";
+import type { WorldView } from "../../model/world.ts";
 import { Projector } from "../../project.ts";
 
-function viewOf({ world: { run, nowUs } }: ScriptedRun): ExternalClientsView {
+function viewOf({ world: { run, nowUs } }: ScriptedRun): WorldView {
   const projector = new Projector();
   const world = createWorld(run, { onEvent: projector.onEvent });
   world.runUntil(nowUs);
-  return projector.project(world).external!;
+  return projector.project(world);
 }
 
 test("follows members with one client id through a rebalance, a departure and an expiry", () => {
@@ -17,7 +17,7 @@ test("follows members with one client id through a rebalance, a departure and an
   run.client("billing").join("invoicing").join("invoicing").leave();
   run.client("billing").join("invoicing", 6_000);
   run.wait(7_000);
-  const histories = viewOf(run).members.map(({ name, changes }) => [
+  const histories = viewOf(run).external!.members.map(({ name, changes }) => [
     name,
     ...changes.map(({ cause, topics }) =>
       `${cause} ${topics.map(({ topic }) => topic).join()}`.trim(),
@@ -29,12 +29,26 @@ test("follows members with one client id through a rebalance, a departure and an
   ]);
 });
 
+test("a real program's group has owners and lines, but no counts of its work", () => {
+  const run = new ScriptedRun();
+  run.client("shop").send("orders", "a", "b", "c");
+  const member = run.client("billing").join("invoicing");
+  member.commit(2);
+  member.leave();
+  const { consumption, acknowledgmentTimes } = viewOf(run);
+  expect(consumption).toMatchObject([{ group: "invoicing", isWorkKnown: false, lag: 1 }]);
+  const { owners, commits, strokes } = consumption![0]!.lanes[0]!;
+  expect(owners.map(({ owner }) => owner)).toEqual(["billing", null]);
+  expect([commits.at(-1)![1], strokes]).toEqual([2, []]);
+  expect(acknowledgmentTimes!["orders-0"]![0]![1]).toBeGreaterThan(0);
+});
+
 test("lists only the offsets that a consumer has fetched, even if it fetches some again", () => {
   const run = new ScriptedRun();
   run.client("shop").send("orders", "a", "b", "c");
   run.client("billing").fetch(1);
   run.client("billing").fetch(2);
-  expect(viewOf(run).consumers).toEqual([
+  expect(viewOf(run).external!.consumers).toEqual([
     {
       clientId: "billing",
       isolationLevel: "read_uncommitted",

@@ -12,7 +12,14 @@ import { type Marks, step } from "../diagram.ts";
 import { isAbout } from "../fetch.ts";
 import type { EventOf, Past } from "../past.ts";
 import { rebalanceCause, triggersOf } from "../results/clients.ts";
-import { consumerStep, crashOf, missedDeadline, poisonCrash, withoutReader } from "./member.ts";
+import {
+  clientOfMember,
+  consumerStep,
+  crashOf,
+  missedDeadline,
+  poisonCrash,
+  withoutReader,
+} from "./member.ts";
 
 /** Explains the latest repeat or skip. Null if the group has had none. */
 export function explainHarm(past: Past, group: GroupHistory, kind: Harm["kind"]): Answer | null {
@@ -65,21 +72,15 @@ function repeatReasons(past: Past, group: string, harm: Harm): Reasons {
     }
     case "reset":
       return [opening(resetOf(past, group, cause)), resumed];
-    case "expired": {
-      const trigger = triggersOf(past, group).findLast((one) => one.atUs <= atUs);
-      const lost = tell`The group took ${partition} from ${c}, which was still reading it`;
-      return [shown(lost, trigger && rebalanceCause(past, trigger)), resumed];
-    }
-    case "rebalanced":
-    case "stopped": {
-      const ended =
-        cause.kind === "stopped" ? tell`${c} stopped` : tell`${c} lost ${partition} in a rebalance`;
-      return [
-        failure
-          ? tell`${ended}, and ${failure}`
-          : tell`${ended} before it had committed its last work`,
-        resumed,
-      ];
+    case "stopped":
+      return [tell`${c} stopped before it had committed its last work`, resumed];
+    case "expired":
+    case "rebalanced": {
+      const trigger = triggersOf(past, group).findLast((one) => one.atUs <= cause.atUs);
+      const lost = failure
+        ? tell`${c} lost ${partition} after ${failure}`
+        : tell`${c} lost ${partition} before it had committed its last work`;
+      return [trigger ? tell`${rebalanceCause(past, trigger)}, and ${lost}` : lost, resumed];
     }
     default:
       return [resumed];
@@ -207,7 +208,8 @@ function handoverStep(past: Past, group: string, { atUs, client, log }: Harm): M
         assignedAtUs <= atUs &&
         "groupId" in event &&
         event.groupId === group &&
-        (event.kind !== "memberReconciled" || event.memberId.startsWith(`${clientName(client)}-`)),
+        (event.kind !== "memberReconciled" ||
+          clientOfMember(past, event.memberId) === clientName(client)),
     );
   const what = say`Group ${group} assigned ${partitionNoun(log)} to ${clientNoun(client)}.`;
   return step(one, what, [], { isFolded: one?.event.kind === "groupAssigned" });

@@ -1,3 +1,4 @@
+import type { Action } from "../../../sim/index.ts";
 import type { GroupHistory } from "../../../world/consumption/groupHistory.ts";
 import type { LagReport } from "../../../world/consumption/lagReport.ts";
 import { SAMPLE_US } from "../../../world/consumption/trend.ts";
@@ -7,7 +8,7 @@ import { ratesText } from "../../narration/status/consumerHarm.ts";
 import { deed } from "../action.ts";
 import { type Answer, answer, type Finding, opening, shown, tell } from "../answer.ts";
 import type { Past } from "../past.ts";
-import { withoutReader, workChange } from "./member.ts";
+import { actionOn, deedOn, setsWork, withoutReader } from "./member.ts";
 
 /** Null unless the group's lag keeps growing. */
 export function explainLag(past: Past, group: GroupHistory): Answer | null {
@@ -22,17 +23,35 @@ export function explainLag(past: Past, group: GroupHistory): Answer | null {
   return answer("lagging", title, stuck ? [opening(stuck), rates] : [rates, limitOf(past, report)]);
 }
 
+/** The producers that are running on a topic. */
+function producersOf(past: Past, topic: string): readonly number[] {
+  const clients = new Set<number>();
+  for (const { event } of past.all("actionTaken")) {
+    const { action } = event;
+    if (action.kind === "startProducer" && action.topic === topic) clients.add(action.client);
+    else if (action.kind.startsWith("start") && "client" in action) clients.delete(action.client);
+  }
+  const isStopped = (client: number): boolean =>
+    actionOn(past, client, past.atUs, ({ kind }) => kind !== "setLoad")?.event.action.kind ===
+    "stopClient";
+  return [...clients].filter((client) => !isStopped(client));
+}
+
 /** Null unless one partition lags, and a producer of its topic has a hot key. */
 function hotKey(past: Past, report: LagReport): Finding | null {
   const { lane, isAlone, isHottest } = report;
-  const taken = past.last("actionTaken", ({ event: { action } }) => "hotKeyPercent" in action);
-  const action = taken?.event.action;
-  if (!isAlone || !isHottest || action === undefined || !("hotKeyPercent" in action)) return null;
-  if (!action.hotKeyPercent) return null;
-  return shown(
-    tell`One key has ${action.hotKeyPercent}% of ${clientNoun(action.client)}'s records, and all of them go to ${partitionNoun(lane.log)}, which only one member can read${idleText(report, " while ")}`,
-    deed(past, taken!, clientName(action.client)),
-  );
+  for (const client of isAlone && isHottest ? producersOf(past, lane.log.topic) : []) {
+    const setsKey = (one: Action): boolean =>
+      one.kind === "startProducer" || "hotKeyPercent" in one;
+    const taken = actionOn(past, client, past.atUs, setsKey)!;
+    const { action } = taken.event;
+    if (!("hotKeyPercent" in action) || !action.hotKeyPercent) continue;
+    return shown(
+      tell`One key has ${action.hotKeyPercent}% of ${clientNoun(client)}'s records and belongs to ${partitionNoun(lane.log)}, which only one member can read${idleText(report, " while ")}`,
+      deed(past, taken, clientName(client)),
+    );
+  }
+  return null;
 }
 
 function idleText({ idle }: LagReport, before: string): Finding {
@@ -45,18 +64,14 @@ function idleText({ idle }: LagReport, before: string): Finding {
 /** The limit on the rate of the partition with the largest backlog. Null for a real program. */
 function limitOf(past: Past, report: LagReport): Finding | null {
   const client = Number(/^c(\d+)$/.exec(report.owner ?? "")?.[1]);
-  const action = past.last(
-    "actionTaken",
-    ({ event: { action } }) => "workMs" in action && action.client === client,
-  )?.event.action;
-  const load = past.last("actionTaken", ({ event }) => "recordsPerSecond" in event.action);
-  const marks = [
-    workChange(past, client, past.atUs),
-    load && "client" in load.event.action && deed(past, load, clientName(load.event.action.client)),
-  ];
+  const action = actionOn(past, client, past.atUs, setsWork)?.event.action;
   if (action === undefined || !("workMs" in action) || !action.workMs) return null;
-  const work = tell`${clientNoun(client)} needs ${action.workMs} ms for each record`;
-  const idle = idleText(report, ", and ");
   const rule = report.idle.length > 0 ? ", because a partition has only one reader in a group" : "";
-  return shown(tell`${work}${idle}${rule}`, marks);
+  return shown(
+    tell`${clientNoun(client)} needs ${action.workMs} ms for each record${idleText(report, ", and ")}${rule}`,
+    deedOn(past, client, past.atUs, setsWork),
+    producersOf(past, report.lane.log.topic).map((producer) =>
+      deedOn(past, producer, past.atUs, (one) => "recordsPerSecond" in one),
+    ),
+  );
 }

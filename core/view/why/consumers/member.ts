@@ -14,6 +14,20 @@ import { type EventOf, isKind, type Past } from "../past.ts";
 export const because = (clause: Finding, cause: Maybe<Finding>): Finding =>
   cause ? tell`${clause}, because ${cause}` : clause;
 
+/** A member id starts with its instance id or its client's name, and changes when the client joins again. */
+export function clientOfMember(past: Past, memberId: string): string {
+  const external = past.world.ledger.consumption.externalMembers.all;
+  const action = past.last(
+    "actionTaken",
+    ({ event: { action } }) =>
+      "instanceId" in action &&
+      action.instanceId != null &&
+      memberId.startsWith(`${action.instanceId}-`),
+  )?.event.action;
+  if (action !== undefined && "client" in action) return clientName(action.client);
+  return external.find((one) => one.memberId === memberId)?.name ?? memberId.split("-")[0]!;
+}
+
 /** A consumer's event as a step on its own lane. */
 export function consumerStep(one: Maybe<CausedEvent>): Marks {
   const view = one && consumerEventView(one.event);
@@ -22,23 +36,27 @@ export function consumerStep(one: Maybe<CausedEvent>): Marks {
   return step(one, view.what, view.why, { lane, tone: view.tone });
 }
 
-/** The last matching action on a client up to a time, as a clause. */
-export function deedOn(
+/** The last matching action on a client up to a time. */
+export const actionOn = (
   past: Past,
   client: number,
   untilUs: number,
   matches: (action: Action) => boolean,
-): Finding | null {
-  const taken = past.last(
+): EventOf<"actionTaken"> | null =>
+  past.last(
     "actionTaken",
     ({ atUs, event: { action } }) =>
       atUs <= untilUs && "client" in action && action.client === client && matches(action),
   );
+
+/** That action as a clause. */
+export function deedOn(...query: Parameters<typeof actionOn>): Finding | null {
+  const [[past, client], taken] = [query, actionOn(...query)];
   return taken && deed(past, taken, clientName(client));
 }
 
-export const workChange = (past: Past, client: number, untilUs: number): Finding | null =>
-  deedOn(past, client, untilUs, (one) => one.kind === "startConsumer" || "workMs" in one);
+export const setsWork = (action: Action): boolean =>
+  action.kind === "startConsumer" || "workMs" in action;
 
 export const poisonCrash = (one: EventOf<"poisonRead">): Finding =>
   shown(
@@ -68,7 +86,7 @@ export function slowPoll(past: Past, missed: EventOf<"pollDeadlineMissed">): Fin
     recordCount * workMs >= intervalMs
       ? tell`${work} ${recordCount === 1 ? "takes" : "take"} ${duration(recordCount * workMs * 1_000)}, and max.poll.interval.ms is ${limit}`
       : tell`its poll lasted longer than max.poll.interval.ms, which is ${limit}`;
-  return shown(clause, workChange(past, client, missed.atUs), consumerStep(missed));
+  return shown(clause, deedOn(past, client, missed.atUs, setsWork), consumerStep(missed));
 }
 
 /** A client's last missed deadline up to a time, as a clause with its cause. */

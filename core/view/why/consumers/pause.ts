@@ -1,15 +1,19 @@
-import type { CausedEvent } from "../../../sim/index.ts";
+import type { Delivery } from "../../../sim/index.ts";
+import type { ClientApi } from "../../../wire/index.ts";
 import type { Lane } from "../../../world/consumption/lane.ts";
-import { duration, partitionNoun, say } from "../../narration/richText.ts";
+import { duration, nodeName, partitionNoun, say } from "../../narration/richText.ts";
 import { type Finding, shown, tell } from "../answer.ts";
 import { span, step } from "../diagram.ts";
 import type { EventOf, Past } from "../past.ts";
 import { type Trigger, triggersOf } from "../results/clients.ts";
+import { clientOfMember } from "./member.ts";
 
 /** A shorter pause needs no explanation. */
 const LONG_PAUSE_US = 1_000_000;
 /** A member that acts later than this after a heartbeat was busy. */
 const PROMPT_US = 500_000;
+
+type Milestone = Trigger | EventOf<"groupGenerationFormed" | "memberReconciled">;
 
 /** A time in which a partition had no reader. */
 interface Pause {
@@ -40,74 +44,93 @@ export function longPause(past: Past, trigger: Trigger): Finding | null {
   const awaited = awaitedIn(past, groupId, pause);
   const text = tell`${partitionNoun(lane.log)} had no reader for ${duration(toUs - fromUs)}`;
   return shown(
-    awaited === null ? text : tell`${text}, mostly while the group waited for ${awaited}`,
+    awaited === null ? text : tell`${text}, mostly waiting for ${awaited}`,
     span("waiting", next, fromUs, toUs, "no reader"),
   );
 }
 
-/** The last thing that the group waited for in the longest part of a pause. */
-function awaitedIn(past: Past, groupId: string, pause: Pause): Finding | null {
-  const { fromUs, toUs, next } = pause;
-  const events = past
-    .events("groupRebalanceBegan", "groupEpochBumped", "groupGenerationFormed", "memberReconciled")
-    .filter(
-      ({ atUs, event }) =>
-        atUs > fromUs && atUs <= toUs && Reflect.get(event, "groupId") === groupId,
-    )
-    .filter(({ event }) => event.kind !== "memberReconciled" || isOf(event.memberId, next));
+/** The thing that the group waited for in the longest part of a pause. */
+function awaitedIn(past: Past, groupId: string, { fromUs, toUs, next }: Pause): Finding | null {
+  const events = (
+    past.events(
+      "groupRebalanceBegan",
+      "groupEpochBumped",
+      "groupGenerationFormed",
+      "memberReconciled",
+    ) as readonly Milestone[]
+  ).filter(
+    ({ atUs, event }) =>
+      atUs > fromUs &&
+      atUs <= toUs &&
+      event.groupId === groupId &&
+      (event.kind !== "memberReconciled" || clientOfMember(past, event.memberId) === next),
+  );
   const times = [fromUs, ...events.map(({ atUs }) => atUs), toUs];
   const lengths = times.slice(1).map((atUs, at) => atUs - times[at]!);
   const at = lengths.indexOf(Math.max(...lengths));
-  const [end, startUs] = [events[at], times[at]!];
+  const end = events[at];
   if (end === undefined)
     return events.at(-1)?.event.kind === "memberReconciled"
       ? tell`${next} to finish its poll`
       : null;
-  const awaited = awaitedUntil(past, end, startUs, next);
-  return (
-    awaited && shown(awaited, step(end, say`The group stopped waiting for ${awaited.text}.`, []))
+  const awaited = awaitedUntil(past, end, times[at]!, next);
+  if (awaited === null) return null;
+  const [what, rule] = awaited;
+  return shown(
+    tell`${what}${rule && `, because ${rule}`}`,
+    step(end, say`The group had waited ${duration(lengths[at]!)} for ${what}.`, []),
   );
 }
 
-const isOf = (memberId: string, client: string): boolean => memberId.startsWith(`${client}-`);
+/** A thing to wait for, and the rule that makes the group wait, if that is not obvious. */
+type Awaited = readonly [what: string, rule: string];
 
-function awaitedUntil(past: Past, end: CausedEvent, startUs: number, next: string): Finding | null {
+const heartbeatOf = (client: string): Awaited => [
+  `${client}'s next heartbeat`,
+  "a member learns of a change only from the response",
+];
+
+function awaitedUntil(past: Past, end: Milestone, startUs: number, next: string): Awaited | null {
   const { event } = end;
-  if (event.kind === "memberReconciled")
-    return tell`${next}'s next heartbeat, which is how a member learns of its assignment`;
+  if (event.kind === "memberReconciled") return heartbeatOf(next);
   if (event.kind === "groupGenerationFormed")
-    return lastJoin(past, end as EventOf<"groupGenerationFormed">, startUs);
-  if (event.kind !== "groupRebalanceBegan" && event.kind !== "groupEpochBumped") return null;
-  const [client] = event.memberId.split("-");
-  if (event.reason === "sessionEnded") return tell`${client!}'s session to expire`;
-  return event.reason === "memberJoined" ? tell`${client!} to join` : null;
+    return lastJoin(past.before(end), end.node, event, startUs);
+  const client = clientOfMember(past, event.memberId);
+  if (event.reason === "sessionEnded") return [`${client}'s session to expire`, ""];
+  return event.reason === "memberJoined" ? [`${client} to join`, ""] : null;
 }
 
-/** A classic group forms its generation once the last member has joined, or a timer ends the wait. */
-function lastJoin(past: Past, formed: EventOf<"groupGenerationFormed">, startUs: number): Finding {
-  const { groupId, memberIds } = formed.event;
-  const join = past.last(
-    "requestReceived",
-    ({ turn, event }) => turn === formed.turn && event.api === "joinGroup",
-  );
+/** A classic group forms its generation once its last member has joined again, or a timer ends the wait. */
+function lastJoin(
+  past: Past,
+  node: number,
+  { groupId, memberIds }: EventOf<"groupGenerationFormed">["event"],
+  startUs: number,
+): Awaited | null {
+  const earlier = past
+    .events("groupGenerationFormed", "groupEmptied")
+    .findLast(({ event }) => Reflect.get(event, "groupId") === groupId)?.event;
+  if (earlier?.kind !== "groupGenerationFormed")
+    return ["more members", "an empty group delays its rebalance"];
+  if (!past.keeps("records", startUs)) return null;
+  const requestsOf = (memberId: string, api: ClientApi): readonly Delivery[] =>
+    past.between(clientOfMember(past, memberId), nodeName(node), ({ flight, handledIn }) => {
+      const request = flight.payload.kind === "clientFrame" ? flight.payload.request : null;
+      const isOwn = request?.api === api && Reflect.get(request, "memberId") === memberId;
+      return isOwn && (handledIn?.atUs ?? 0) > startUs;
+    });
+  const [join = null] = earlier.memberIds
+    .flatMap((id) => requestsOf(id, "joinGroup").map(({ sentIn }) => ({ id, atUs: sentIn.atUs })))
+    .filter(({ atUs }) => atUs > past.atUs - PROMPT_US)
+    .sort((a, b) => b.atUs - a.atUs);
   if (join === null) {
-    const before = past.before(formed);
-    const earlier = before
-      .events("groupGenerationFormed", "groupEmptied")
-      .findLast(({ event }) => Reflect.get(event, "groupId") === groupId)?.event;
-    const missing =
-      earlier?.kind === "groupGenerationFormed" &&
-      earlier.memberIds.find((id) => !memberIds.includes(id));
-    return missing
-      ? tell`${missing.split("-")[0]!}, which did not join again`
-      : tell`more members, as an empty group does for group.initial.rebalance.delay.ms`;
+    const departed = triggersOf(past, groupId).at(-1)?.event.memberId;
+    const missing = earlier.memberIds.find((id) => !memberIds.includes(id) && id !== departed);
+    if (missing === undefined) return null;
+    return [clientOfMember(past, missing), "every member must join again or time out"];
   }
-  const client = join.event.clientId ?? "";
-  const heard = past.first(
-    "requestReceived",
-    ({ atUs, event }) => event.api === "heartbeat" && event.clientId === client && atUs > startUs,
-  );
-  return heard !== null && heard.atUs < join.atUs - PROMPT_US
-    ? tell`${client} to finish its poll`
-    : tell`${client}'s next heartbeat, which is how a member learns of a rebalance`;
+  const [client, [heard]] = [clientOfMember(past, join.id), requestsOf(join.id, "heartbeat")];
+  return heard !== undefined && heard.sentIn.atUs < join.atUs - PROMPT_US
+    ? [`${client} to finish its poll`, "a member joins again only when it polls"]
+    : heartbeatOf(client);
 }

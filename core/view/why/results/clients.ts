@@ -4,7 +4,7 @@ import { GROUP_REASONS } from "../../narration/events/groupEventView.ts";
 import { nodeName, nodeNoun, partitionNoun, say } from "../../narration/richText.ts";
 import { deed } from "../action.ts";
 import { type Answer, answer, type Finding, opening, shown, stated, tell } from "../answer.ts";
-import { because, ownDeparture, poisonCrash } from "../consumers/member.ts";
+import { because, clientOfMember, ownDeparture, poisonCrash } from "../consumers/member.ts";
 import type { Maybe } from "../diagram.ts";
 import { type EventOf, isKind, type Past } from "../past.ts";
 
@@ -43,8 +43,7 @@ function startOf(past: Past, { id, event: { action } }: Taken): Action | undefin
   return past.last("actionTaken", (one) => one.id <= id && isStart(one.event.action))?.event.action;
 }
 
-/** A member id starts with its client's name, and changes when the client joins again. */
-const clientOf = ({ event }: Trigger): string => event.memberId.split("-")[0]!;
+const clientOf = (past: Past, { event }: Trigger): string => clientOfMember(past, event.memberId);
 
 const isCrash = (action: Action): boolean => action.kind === "stopClient" && action.crash;
 
@@ -69,7 +68,7 @@ function concerns(past: Past, taken: Taken, change: Trigger | Change): boolean {
   const [{ action }, { event }] = [taken.event, change];
   if (event.kind === "transactionChanged")
     return Reflect.get(startOf(past, taken) ?? {}, "transactionalId") === event.transactionalId;
-  if ("client" in action) return clientOf(change as Trigger) === clientName(action.client);
+  if ("client" in action) return clientOf(past, change as Trigger) === clientName(action.client);
   return "group" in action && action.group === event.groupId;
 }
 
@@ -85,7 +84,7 @@ export function clientAction(past: Past, change: Trigger | Change): Taken | null
       (one) => CAUSES[causeOf(change)]?.(one.event.action) === true && concerns(past, one, change),
     );
   const subjectOf = (one: Trigger | Change): string =>
-    isKind(one, "transactionChanged") ? one.event.transactionalId : clientOf(one);
+    isKind(one, "transactionChanged") ? one.event.transactionalId : clientOf(past, one);
   // An action leads to only one such change.
   const isSpent = (past.before(change).events(event.kind) as (Trigger | Change)[]).some(
     (one) =>
@@ -104,18 +103,13 @@ export function rebalanceCause(past: Past, trigger: Trigger): Finding {
   const why = say`${nodeNoun(trigger.node)} coordinates the group.`;
   const reason = stated(trigger, tell`${GROUP_REASONS[trigger.event.reason]}`, why);
   const taken = clientAction(past, trigger);
-  const earlier = triggersOf(past.before(trigger), trigger.event.groupId).findLast(
-    (one) => clientOf(one) === clientOf(trigger),
+  const [before, client] = [past.before(trigger), clientOf(past, trigger)];
+  const changes = triggersOf(before, trigger.event.groupId).filter(
+    (one) => clientOf(past, one) === client,
   );
-  const joinedId =
-    triggersOf(past.before(trigger), trigger.event.groupId).findLast(
-      (one) => clientOf(one) === clientOf(trigger) && one.event.reason === "memberJoined",
-    )?.id ?? 0;
-  const own = ownDeparture(
-    past.before(trigger),
-    clientOf(trigger),
-    Math.max(joinedId, taken?.id ?? 0),
-  );
+  const earlier = changes.at(-1);
+  const joinedId = changes.findLast(({ event }) => event.reason === "memberJoined")?.id ?? 0;
+  const own = ownDeparture(before, client, Math.max(joinedId, taken?.id ?? 0));
   if (own !== null)
     return trigger.event.reason === "memberJoined"
       ? tell`${reason} again after ${own}`
