@@ -51,7 +51,7 @@ function changesOf(
 ): ComparisonState["changes"] {
   const racks = racksOf(Object.values(nodes));
   const sentenceOf = (action: Action): string | null =>
-    describeAction(action, () => "a message", raft.followed?.isPlain, racks);
+    describeAction(action, () => "message", raft.followed?.isPlain, racks);
   const ownOf = ({ run: { actions } }: Branch, { run }: Branch): readonly Action[] => {
     const at = actions.findIndex((action, index) => action !== run.actions[index]);
     return (at === -1 ? [] : actions.slice(at, at + OWN_ACTIONS_MAX)).filter(
