@@ -61,6 +61,8 @@ export interface PageState {
   /** Always the name of an existing node. */
   readonly selectedNode: string;
   readonly selectedPartition: string | null;
+  /** The consumer that the controls of its group act on. Without one, they act on the whole group. */
+  readonly selectedClient?: number | null;
   /** The object being inspected. Its bytes are in the view's `inspection`. */
   readonly inspected: Inspected | null;
   /** Why the last console command was rejected. */
@@ -273,7 +275,7 @@ export interface ProblemState {
 export type Intent =
   /** An action on the cluster. Actions refer to nodes by id. */
   | { readonly kind: "act"; readonly action: ActionBody | ProduceByKey }
-  /** Starts a client with the lowest free id. */
+  /** Starts a client with the lowest unused id. */
   | { readonly kind: "startClient"; readonly client: NewClient }
   /** A console command line. */
   | { readonly kind: "command"; readonly line: string }
@@ -326,6 +328,7 @@ export type Intent =
   | { readonly kind: "showRoutine"; readonly isShown: boolean }
   | { readonly kind: "selectNode"; readonly node: string }
   | { readonly kind: "selectPartition"; readonly partition: string }
+  | { readonly kind: "selectClient"; readonly client: number | null }
   /** With `replaces`, a screen changes fields of its own route without a new history entry. */
   | { readonly kind: "navigate"; readonly to: Destination; readonly replaces?: boolean }
   | { readonly kind: "lesson"; readonly intent: LessonIntent }

@@ -75,6 +75,7 @@ export type Tables = typeof ACTIONS;
  * | `setManual` | raftGroup, on |
  * | `deliverInbox`, `dropInbox` | raftGroup, and optionally node |
  * | `createTopic`, `admin` | {@link CreateTopicOperation}, {@link AdminAction} |
+ * | `setRetention` | {@link SetRetentionOperation} |
  * | `deleteTopic` | topic |
  * | `produce`, `resend`, `consume` | {@link ProduceOperation}, {@link ResendAction}, {@link ConsumeOperation} |
  * | `startProducer`, `startConsumer`, `stopClient` | {@link StartProducerAction}, {@link StartConsumerAction}, {@link StopClientAction} |

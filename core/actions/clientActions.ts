@@ -5,13 +5,16 @@ import { partitionNoun, say } from "../base/richText.ts";
 import { ADMIN_COMMANDS, partition, topic } from "../broker/console/commands.ts";
 import type { CommandTable } from "../broker/console/commands.ts";
 import { configFields } from "../broker/console/topicConfig.ts";
+import { isInternalTopic } from "../broker/replicas/internalTopic.ts";
 import type { AdminCommand } from "../wire/index.ts";
 import type {
   ConsumeOperation,
   CreateTopicOperation,
   ProduceOperation,
+  SetRetentionOperation,
 } from "../clients/clientSide.ts";
 import { POISON_VALUE } from "../clients/consumer/tuning.ts";
+import { RETENTION_DEFAULT_MS, RETENTION_MIN_MS } from "../clients/retention.ts";
 import { mostUpToDateBroker } from "../machines/node/mostUpToDateBroker.ts";
 import { NODES_MAX } from "../machines/options/runOptions.ts";
 import type { RunOptions } from "../machines/options/runOptions.ts";
@@ -130,11 +133,8 @@ const createTopic: ActionTable<CreateTopicOperation> = {
     if (replicationFactor <= NODES_MAX && minInsyncReplicas > replicationFactor) {
       return `min.insync.replicas must be an integer from 1 to the replication factor (${replicationFactor}).`;
     }
-    if (
-      configs?.split(" ").some((pair) => !pair.startsWith("compression.")) &&
-      options.logRetentionCheckIntervalMs === undefined &&
-      !hasExternalClients(options)
-    ) {
+    const needsCleaning = configs?.split(" ").some((pair) => !pair.startsWith("compression."));
+    if (needsCleaning && !appliesRetention(options) && !hasExternalClients(options)) {
       return "Retention and compaction are disabled in this run, so these topic options are not supported.";
     }
     const totalCount = [...topics.values()].reduce((sum, count) => sum + count, partitionCount);
@@ -148,6 +148,30 @@ const createTopic: ActionTable<CreateTopicOperation> = {
   describe: ({ topic }) => ({
     did: `asked to create the topic ${topic}`,
     effect: "a client requested a topic",
+  }),
+};
+
+const setRetention: ActionTable<SetRetentionOperation> = {
+  fields: {
+    topic,
+    retentionMs: withRule(
+      integer(RETENTION_MIN_MS, RETENTION_DEFAULT_MS),
+      (min, max, value) =>
+        `retention.ms must be a whole number from ${min} to ${max}, not ${JSON.stringify(value)}.`,
+    ),
+  },
+  words: ["topic", "retentionMs"],
+  check: ({ topic }, world) => {
+    if (!appliesRetention(world.options))
+      return "Retention is disabled in this run. Start one with the option logRetentionCheckIntervalMs.";
+    return isInternalTopic(topic) ? `${topic} is an internal topic.` : mustHaveTopic(topic, world);
+  },
+  take: (action, { clients }) => clients.invoke(action),
+  describe: ({ topic, retentionMs }) => ({
+    did: `set retention.ms of ${topic} to ${retentionMs}`,
+    effect: `${topic}: retention.ms=${retentionMs}`,
+    note: "Brokers delete only whole segments, so segment.ms changes with it.",
+    isMarked: true,
   }),
 };
 
@@ -237,6 +261,9 @@ export function mustWaitForAll(
   return action.idempotent && action.acks !== -1 ? "An idempotent producer needs acks=all." : null;
 }
 
+export const appliesRetention = (options: Partial<RunOptions>): boolean =>
+  options.logRetentionCheckIntervalMs !== undefined;
+
 function hasExternalClients({ advertisedAddresses }: RunOptions): boolean {
   return advertisedAddresses !== undefined;
 }
@@ -275,6 +302,7 @@ export const clientActions = {
   resend,
   consume,
   createTopic,
+  setRetention,
   deleteTopic,
   repair,
   removeNode,

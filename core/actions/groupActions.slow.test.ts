@@ -74,3 +74,21 @@ describe("resetOffsets", () => {
     );
   });
 });
+
+test.each([
+  [{ kind: "setWork", client: 3, others: [3], workMs: 5 }, "c3 is named twice."],
+  [{ kind: "stopClient", client: 3, others: [2], crash: true }, "c2 is not a consumer"],
+  [{ kind: "setRetention", topic: "orders", retentionMs: 3_000 }, "Retention is disabled"],
+] as const)("%j is refused as a whole", (action, message) => {
+  const { world } = play();
+  expect(world.act(action)).toEqual({ ok: false, message: expect.stringContaining(message) });
+  expect(world.clients).toHaveLength(3);
+});
+
+test("an action on several consumers has the trace of one action for each", () => {
+  const hashAfter = (step: string) =>
+    play("startConsumer c4 orders group=g\nrun 3s", step, "run 3s").world.traceHash();
+  expect(hashAfter("restartClient c3 others=c4 instanceId=i")).toBe(
+    hashAfter("restartClient c3 instanceId=i-c3\nrestartClient c4 instanceId=i-c4"),
+  );
+});

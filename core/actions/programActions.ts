@@ -2,6 +2,7 @@ import {
   boolean,
   choice,
   integer,
+  list,
   nullable,
   oneOf,
   optional,
@@ -9,6 +10,7 @@ import {
   withRule,
 } from "../base/field.ts";
 import type { Field, FieldsOf } from "../base/field.ts";
+import { formatList } from "../base/format.ts";
 import { topic } from "../broker/console/commands.ts";
 import type { ConsumerSettings, ProducerLoad, ProducerSettings } from "../clients/clientSide.ts";
 import { deadLetterTopic } from "../clients/consumer/tuning.ts";
@@ -169,46 +171,97 @@ const startConsumer: ActionTable<StartConsumerAction> = {
   }),
 };
 
-/** Changes how long a running consumer takes for each record, from its next record on. */
-export interface SetWorkAction {
-  readonly kind: "setWork";
+/** The clients of an action that can change a whole group in one step. */
+export interface ActionClients {
   readonly client: number;
+  /** Further consumers, to which the same happens. Each of them, and `client`, then adds "-cN" to a given instance id. */
+  readonly others?: readonly number[];
+}
+
+const clientFields: FieldsOf<ActionClients> = {
+  client: program,
+  others: optional(list(program, "a list of consumers")),
+};
+
+/** The producers and consumers that any action names. */
+export function clientsOf(action: object): readonly number[] {
+  const { client, others = [] } = action as Partial<ActionClients>;
+  return client === undefined ? [] : [client, ...others];
+}
+
+const namesOf = (action: ActionClients): string =>
+  formatList(clientsOf(action).map((one) => `c${one}`));
+
+/** Splits an action that has `others` into one action for each of its clients. */
+export function perClient<A extends object>(action: A): readonly A[] {
+  if ((action as ActionClients).others === undefined) return [action];
+  const { others: _, ...single } = action as ActionClients & Pick<ConsumerTuning, "instanceId">;
+  const { instanceId } = single;
+  return clientsOf(action).map(
+    (client) =>
+      ({ ...single, client, ...(instanceId && { instanceId: `${instanceId}-c${client}` }) }) as A,
+  );
+}
+
+/** Checks and takes an action for each of its clients. It is refused as a whole. */
+function forEachClient<A extends ActionClients & { readonly kind: string }>(
+  table: Required<Pick<ActionTable<A>, "check">> & ActionTable<A>,
+): ActionTable<A> {
+  const mustBeConsumers = ({ client, others }: A, { clients }: ActionWorld): string | null => {
+    if (others === undefined) return null;
+    if (others.includes(client)) return `c${client} is named twice. Remove it from the others.`;
+    const wrong = [client, ...others].find((one) => !("group" in (clients.settingsOf(one) ?? {})));
+    return wrong === undefined ? null : `c${wrong} is not a consumer, so change it on its own.`;
+  };
+  return {
+    ...table,
+    check: (action, world) =>
+      perClient(action).reduce(
+        (refusal, one) => refusal ?? table.check(one, world),
+        mustBeConsumers(action, world),
+      ),
+    take: (action, world) => {
+      for (const one of perClient(action)) table.take(one, world);
+    },
+  };
+}
+
+/** Changes how long a running consumer takes for each record, from its next record on. */
+export interface SetWorkAction extends ActionClients {
+  readonly kind: "setWork";
   readonly workMs: number;
 }
 
-const setWork: ActionTable<SetWorkAction> = {
-  fields: { client: program, workMs },
+const setWork: ActionTable<SetWorkAction> = forEachClient<SetWorkAction>({
+  fields: { ...clientFields, workMs },
   words: ["client", "workMs"],
   check: ({ client }, world) => mustBeRunning(client, "consumer", world),
   take: ({ client, workMs }, { clients }) => clients.adjust(client, { workMs }),
-  describe: ({ client, workMs }) => ({
-    did: `set c${client} to ${workMs} ms per record`,
-    effect: `c${client}: ${workMs} ms per record`,
+  describe: (action) => ({
+    did: `set ${namesOf(action)} to ${action.workMs} ms per record`,
+    effect: `${namesOf(action)}: ${action.workMs} ms per record`,
     isMarked: true,
   }),
-};
+});
 
 /** Stops a producer or consumer: immediately with `crash`, otherwise after its pending work. */
-export interface StopClientAction {
+export interface StopClientAction extends ActionClients {
   readonly kind: "stopClient";
-  readonly client: number;
   readonly crash: boolean;
 }
 
-const stopClient: ActionTable<StopClientAction> = {
-  fields: { client: program, crash: choice({ crash: true, "": false }) },
+const stopClient: ActionTable<StopClientAction> = forEachClient<StopClientAction>({
+  fields: { ...clientFields, crash: choice({ crash: true, "": false }) },
   words: ["client", "crash"],
   check: ({ client }, { clients }) =>
     clients.isRunning(client) ? null : `c${client} is not running, so there is nothing to stop.`,
   take: ({ client, crash }, { clients }) => clients.stop(client, crash),
-  describe: ({ client, crash }) => ({
-    did: `${crash ? "crashed" : "stopped"} c${client}`,
-    note: crash
-      ? "It stops immediately, without notifying the brokers."
-      : "It finishes its pending work first.",
+  describe: ({ crash, ...clients }) => ({
+    did: `${crash ? "crashed" : "stopped"} ${namesOf(clients)}`,
+    note: `${clients.others ? "Each" : "It"} ${crash ? "stops immediately, without notifying the brokers" : "finishes its pending work first"}.`,
     isMinor: true,
   }),
-};
+});
 
 /** The settings that a consumer can change by restarting. */
 export type RestartSettings = ConsumerTuning & Pick<ConsumerSettings, "groupProtocol">;
@@ -217,13 +270,12 @@ export type RestartSettings = ConsumerTuning & Pick<ConsumerSettings, "groupProt
  * Starts a producer or consumer again with its last settings, and a consumer also with the given ones. One that is
  * running first stops cleanly, and is then down for a second.
  */
-export interface RestartClientAction extends RestartSettings {
+export interface RestartClientAction extends RestartSettings, ActionClients {
   readonly kind: "restartClient";
-  readonly client: number;
 }
 
-const restartClient: ActionTable<RestartClientAction> = {
-  fields: { client: program, ...tuningFields, groupProtocol },
+const restartClient: ActionTable<RestartClientAction> = forEachClient<RestartClientAction>({
+  fields: { ...clientFields, ...tuningFields, groupProtocol },
   check: (action, world) => {
     const { client } = action;
     const settings = restartedSettings(action, world);
@@ -240,16 +292,20 @@ const restartClient: ActionTable<RestartClientAction> = {
     world.clients.restart(settings);
   },
   describe: (action) => {
-    const changes = changesOf(action).map(([name, value]) => settingWords(name, value));
+    const changes = changesOf(action).map(([name, value]) =>
+      action.others && name === "instanceId" && value !== null
+        ? "an instance id each"
+        : settingWords(name, value),
+    );
     const how = changes.length === 0 ? "" : ` with ${changes.join(", ")}`;
     return {
-      did: `restarted c${action.client}${how}`,
-      effect: `c${action.client} restarted${how}`,
+      did: `restarted ${namesOf(action)}${how}`,
+      effect: `${namesOf(action)} restarted${how}`,
       note: "A running client finishes its pending work first, and is then down for a second.",
       isMarked: true,
     };
   },
-};
+});
 
 type Change = readonly [name: keyof RestartSettings, value: string | number | null];
 

@@ -54,6 +54,8 @@ export interface ClientSide {
   stop(client: number, isCrash: boolean): void;
   /** The last settings of a producer or consumer, even a stopped one. Null for any other client. */
   settingsOf(client: number): ProducerSettings | ConsumerSettings | null;
+  /** The same for all of them, in the order of their first start. Keeps its identity until a setting changes. */
+  readonly settings: readonly (ProducerSettings | ConsumerSettings)[];
   /** Changes the settings of a running client that need no restart. */
   adjust(client: number, change: Adjustment): void;
   /** Stops the client cleanly if it is running, and starts it with these settings. */
@@ -213,6 +215,7 @@ export type ClientOperation =
   | ProduceOperation
   | ConsumeOperation
   | CreateTopicOperation
+  | SetRetentionOperation
   | AdminOperation;
 
 /** Sends one record. */
@@ -254,6 +257,13 @@ export interface CreateTopicOperation extends Partial<TopicConfig> {
   readonly configs?: string;
   /** Sends one request to this node, instead of finding the controller and retrying. */
   readonly node?: number;
+}
+
+/** Sets a topic's `retention.ms`, and its `segment.ms` to a third of that, retrying until a controller accepts the request. */
+export interface SetRetentionOperation {
+  readonly kind: "setRetention";
+  readonly topic: string;
+  readonly retentionMs: number;
 }
 
 /**

@@ -44,8 +44,8 @@ class Clients extends Connections implements ClientSide {
   readonly #interactive: InteractiveClient;
   readonly repairing: ReadonlySet<number>;
   longestMemberTimeoutMs = 0;
+  settings: readonly Settings[] = [];
   readonly #world: ClientWorld;
-  readonly #settings = new Map<number, Settings>();
   /** For each client that was asked to stop, whether it starts again afterwards. */
   readonly #restarts = new Map<number, boolean>();
   readonly #programs = new Map<number, Program>();
@@ -109,7 +109,7 @@ class Clients extends Connections implements ClientSide {
       "source" in settings
         ? new Processor(settings, ...parts)
         : new TransactionalProducer(settings, ...parts);
-    this.#settings.delete(client);
+    this.settings = this.settings.filter((one) => one.client !== client);
     this.#programs.set(client, program);
   }
 
@@ -118,11 +118,11 @@ class Clients extends Connections implements ClientSide {
   }
 
   settingsOf(client: number): Settings | null {
-    return this.#settings.get(client) ?? null;
+    return this.settings.find((one) => one.client === client) ?? null;
   }
 
   adjust(client: number, change: Adjustment): void {
-    this.#settings.set(client, { ...this.#settings.get(client)!, ...change });
+    this.#remember({ ...this.settingsOf(client)!, ...change });
     this.#programs.get(client)!.adjust?.(change);
   }
 
@@ -136,11 +136,16 @@ class Clients extends Connections implements ClientSide {
   restart(settings: Settings): void {
     const { client } = settings;
     if (!this.isRunning(client)) return this.#start(settings);
-    this.#settings.set(client, settings);
+    this.#remember(settings);
     const program = this.#programs.get(client)!;
     if (program instanceof Downtime) return;
     this.#restarts.set(client, true);
     program.stop(false);
+  }
+
+  #remember(settings: Settings): void {
+    const at = this.settings.findIndex(({ client }) => client === settings.client);
+    this.settings = at < 0 ? [...this.settings, settings] : this.settings.with(at, settings);
   }
 
   #start(settings: Settings): void {
@@ -160,7 +165,7 @@ class Clients extends Connections implements ClientSide {
       );
     }
     this.#restarts.delete(client);
-    this.#settings.set(client, settings);
+    this.#remember(settings);
     this.#programs.set(client, program);
   }
 
@@ -172,7 +177,7 @@ class Clients extends Connections implements ClientSide {
     this.#programs.set(client, downtime);
     this.#world.startTimer(client, RESTART_US, () => {
       if (downtime.isOver) return false;
-      const settings = this.#settings.get(client)!;
+      const settings = this.settingsOf(client)!;
       if (!("acks" in settings)) {
         const { group, topic } = settings;
         const after = isPoisoned ? "poison" : "restart";

@@ -60,6 +60,7 @@ export type RequestFacts =
       readonly partitionCount: number;
       readonly replicationFactor: number;
     }
+  | { readonly kind: "alterConfigs"; readonly topic: string }
   | { readonly kind: "admin"; readonly command: AdminCommand }
   | { readonly kind: "group"; readonly api: GroupApi; readonly group: string }
   | {
@@ -128,7 +129,14 @@ export interface OperationRecord {
   /** The sequence number of the operation within its run, starting at 1. */
   readonly id: number;
   readonly client: number;
-  readonly kind: "produce" | "consume" | "createTopic" | "repair" | "admin" | "resetOffsets";
+  readonly kind:
+    | "produce"
+    | "consume"
+    | "createTopic"
+    | "setRetention"
+    | "repair"
+    | "admin"
+    | "resetOffsets";
   readonly startedAtUs: number;
   readonly endedAtUs: number | null;
   /** "gaveUp": no attempt succeeded before its timeout, or its only attempt failed. */

@@ -287,8 +287,10 @@ function summarizeResponse(response: ClientResponse, facts: RequestFacts): Answe
         records: readBatches(result, from).records,
       });
     }
-    case "createTopics": {
-      const { errorCode, errorMessage } = firstFailed(response.topics) ?? {};
+    case "createTopics":
+    case "incrementalAlterConfigs": {
+      const results = response.api === "createTopics" ? response.topics : response.responses;
+      const { errorCode, errorMessage } = firstFailed(results) ?? {};
       return withDefaults({
         errorCode: errorCode ?? ErrorCode.NONE,
         errorMessage: errorMessage ?? null,

@@ -4,7 +4,13 @@ import type { NodeId, Offset } from "../base/ids.ts";
 import { wallClockMs } from "../broker/clock.ts";
 import { partitionKey, TOPIC_OPTIONS } from "../metadata/index.ts";
 import { MIN_ISR } from "../metadata/minIsr.ts";
-import { ErrorCode, isRetriable, NO_TOPIC_ID } from "../wire/index.ts";
+import {
+  ConfigOperation,
+  ConfigResourceType,
+  ErrorCode,
+  isRetriable,
+  NO_TOPIC_ID,
+} from "../wire/index.ts";
 import type {
   AdminResponse,
   BatchHeader,
@@ -25,12 +31,14 @@ import type {
   CreateTopicOperation,
   OffsetResetSettings,
   ProduceOperation,
+  SetRetentionOperation,
 } from "./clientSide.ts";
 import type { RunOptions } from "../machines/options/runOptions.ts";
 import { isInvalidMetadata, MetadataCache } from "./metadataCache.ts";
 import { INIT_PRODUCER_ID, produceRequest } from "./networkClient.ts";
 import { OffsetReset } from "./offsetReset.ts";
 import { readBatches } from "./records.ts";
+import { retentionConfigs } from "./retention.ts";
 import type { NetworkClient } from "./networkClient.ts";
 
 /** An operation that targets a partition's leader. */
@@ -160,6 +168,8 @@ export class InteractiveClient {
         return this.#fetch(operation, invocation, node);
       case "createTopic":
         return this.#createTopic(operation, invocation, node);
+      case "setRetention":
+        return this.#setRetention(operation, invocation, node);
       default:
         return this.#command(operation, invocation, node);
     }
@@ -367,7 +377,29 @@ export class InteractiveClient {
     const errorCode = response.topics[0]?.errorCode ?? ErrorCode.INVALID_REQUEST;
     // If a response was lost, an earlier attempt of this operation may have created the topic.
     const isOurs = errorCode === ErrorCode.TOPIC_ALREADY_EXISTS && operation.attempt > 1;
-    if (errorCode === ErrorCode.NONE || isOurs) return this.#end(operation, "done");
+    this.#handleControllerResponse(operation, isOurs ? ErrorCode.NONE : errorCode);
+  }
+
+  #setRetention(operation: Operation, invocation: SetRetentionOperation, node: NodeId): void {
+    const { topic, retentionMs } = invocation;
+    const configs = parseConfigs(retentionConfigs(retentionMs)).map((config) => ({
+      ...config,
+      configOperation: ConfigOperation.SET,
+    }));
+    const request: ClientRequest = {
+      api: "incrementalAlterConfigs",
+      resources: [{ resourceType: ConfigResourceType.TOPIC, resourceName: topic, configs }],
+      validateOnly: false,
+    };
+    this.#send(operation, node, request, { kind: "alterConfigs", topic }, (reply) => {
+      if (reply.kind !== "answered" || reply.response.api !== request.api) return;
+      const errorCode = reply.response.responses[0]?.errorCode ?? ErrorCode.INVALID_REQUEST;
+      this.#handleControllerResponse(operation, errorCode);
+    });
+  }
+
+  #handleControllerResponse(operation: Operation, errorCode: ErrorCode): void {
+    if (errorCode === ErrorCode.NONE) return this.#end(operation, "done");
     if (!isControllerError(errorCode)) return this.#end(operation, "gaveUp");
     if (errorCode === ErrorCode.NOT_CONTROLLER) this.#metadata.forgetController();
     this.#retryLater(operation);
@@ -521,11 +553,14 @@ export function configsOf(options: CreateTopicOperation): CreatableTopic["config
     if (value === undefined || (value === defaultValue && name !== MIN_ISR)) return [];
     return [{ name, value: String(value) }];
   });
-  for (const word of options.configs?.split(" ") ?? []) {
+  return [...configs, ...parseConfigs(options.configs)];
+}
+
+function parseConfigs(text: string | undefined): { name: string; value: string }[] {
+  return (text?.split(" ") ?? []).map((word) => {
     const [name = "", value = ""] = word.split("=");
-    configs.push({ name, value });
-  }
-  return configs;
+    return { name, value };
+  });
 }
 
 function targetsPartition(invocation: ClientOperation): invocation is PartitionOperation {

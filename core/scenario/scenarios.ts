@@ -1,4 +1,5 @@
 import { FIGURE_7, FIGURE_8, FIGURE_8C, byHand, emptyLogs } from "./paperScripts.ts";
+import { LAB_OPTIONS } from "../machines/options/presets.ts";
 import type { Run } from "../run/run.ts";
 import { firstVisit } from "../run/scenario.ts";
 import { scriptedRun } from "./scriptedRun.ts";
@@ -50,16 +51,19 @@ const FAILOVER: Scenario = {
   about: "Each partition has a record. Send another, and kill its leader.",
   seed: 1042,
   viewAtUs: null,
-  run: scripted(
-    cluster(),
-    at("2s", "createTopic orders partitionCount=3"),
-    at(
-      "2400ms",
-      "produce orders 0 key=a value=1",
-      "produce orders 1 key=b value=2",
-      "produce orders 2 key=c value=3",
-    ),
-  ),
+  run: (seed) => {
+    const run = scripted(
+      cluster(),
+      at("2s", "createTopic orders partitionCount=3"),
+      at(
+        "2400ms",
+        "produce orders 0 key=a value=1",
+        "produce orders 1 key=b value=2",
+        "produce orders 2 key=c value=3",
+      ),
+    )(seed);
+    return { ...run, options: { ...run.options, ...LAB_OPTIONS } };
+  },
 };
 
 /**

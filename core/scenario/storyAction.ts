@@ -124,6 +124,8 @@ export function parseValue(field: AnyField, text: string, name: string): unknown
       const words = Object.keys(type.words).join(", ");
       throw new DirectiveError(`invalid value "${text}" for ${name}: expected one of ${words}`);
     }
+    case "list":
+      return text.split(/[\s,]+/).map((word) => parseValue(type.item, word, name));
     default:
       return text;
   }

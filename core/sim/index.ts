@@ -109,6 +109,7 @@ export type { MaxVersions } from "../clients/versions.ts";
 export type { Tables } from "../actions/actions.ts";
 export type { AdminAction, ResendAction } from "../actions/clientActions.ts";
 export type {
+  ActionClients,
   RestartClientAction,
   RestartSettings,
   SetLoadAction,
@@ -153,6 +154,7 @@ export type {
   OffsetResetSettings,
   ProducerLoad,
   ProducerSettings,
+  SetRetentionOperation,
   TransactionalSettings,
 } from "../clients/clientSide.ts";
 export type { IsolationLevel } from "../clients/isolation.ts";

@@ -27,6 +27,7 @@ export type {
 export type { AdminCommand } from "../wire/index.ts";
 export type * from "./model/clients.ts";
 export type * from "./model/consumption.ts";
+export type { ConsumerSettings, ProducerSettings } from "../clients/clientSide.ts";
 export type { ConsumerTuning } from "../clients/consumer/tuning.ts";
 export { flightLabel } from "./narration/flightLabel.ts";
 export { EVENTS_MAX, LANES_WINDOW_US, LOSSES_MAX } from "./model/world.ts";

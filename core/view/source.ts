@@ -28,6 +28,8 @@ export interface WorldSource extends Pick<
   /** Absent for real brokers. */
   readonly requestFaults?: World["requestFaults"];
   /** Absent for real brokers. */
+  readonly clientSettings?: World["clientSettings"];
+  /** Absent for real brokers. */
   readonly manualGroups?: World["manualGroups"];
 }
 

@@ -8,6 +8,7 @@ import type { Broker, BrokerOutput, PeerMessage } from "../broker/index.ts";
 import type { ActionWorld } from "../actions/action.ts";
 import { refusalOf, takeAction } from "../actions/actions.ts";
 import type { Action, ActionBody } from "../actions/actions.ts";
+import { perClient } from "../actions/programActions.ts";
 import { fitsBaseWorld, wantsStepChecks } from "../machines/options/checkOptions.ts";
 import { BrokerRules } from "../invariants/brokerRules.ts";
 import type { Rule, Violation, Waiver } from "../invariants/checker.ts";
@@ -16,7 +17,12 @@ import type { Loss } from "../invariants/partition/partitionHistory.ts";
 import type { Progress } from "../invariants/progress/progress.ts";
 import type { ClientProbe } from "../clients/clientProbe.ts";
 import { createClients } from "../clients/clients.ts";
-import type { ClientSide, ClientWorld } from "../clients/clientSide.ts";
+import type {
+  ClientSide,
+  ClientWorld,
+  ConsumerSettings,
+  ProducerSettings,
+} from "../clients/clientSide.ts";
 import { ExternalClients } from "../clients/externalClients.ts";
 import type { DiskWrite } from "../machines/disk/disk.ts";
 import type { DiskProbe } from "../machines/disk/diskFaults.ts";
@@ -343,6 +349,11 @@ export class BaseWorld {
     return this.#nodes.processOf(node).disk;
   }
 
+  /** The last settings of every producer and consumer, including those that have stopped. */
+  get clientSettings(): readonly (ProducerSettings | ConsumerSettings)[] {
+    return this.#clients.settings;
+  }
+
   /** The interactive client, running producers and consumers, and external clients. */
   get clients(): readonly ClientProbe[] {
     return this.#clients.probes;
@@ -561,7 +572,8 @@ export class BaseWorld {
         this.#emit(NO_NODE, { kind: "actionRefused", action, message: refusal });
         continue;
       }
-      traceAction(action, this.#trace);
+      // The trace is the same as if each client had its own action, which is how the fixture repeats this one.
+      for (const one of perClient(action)) traceAction(one, this.#trace);
       this.#emit(NO_NODE, actionEvent(action, this.#network, this.processes));
       this.#progress?.acting(action);
       this.#network.flowingGroup = null;

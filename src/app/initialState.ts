@@ -68,6 +68,7 @@ export function runState(loaded: Loaded | null): Required<Omit<PageState, Lastin
     followed: null,
     selectedNode: "n1",
     selectedPartition: null,
+    selectedClient: null,
     inspected: null,
     commandRefusal: null,
     brush: null,

@@ -1,11 +1,11 @@
 import type { Actor } from "xstate";
 import { parseAdminCommand } from "@chronik/core/broker/admin";
 import type { ActionBody } from "@chronik/core/sim";
-import { CLIENTS_MAX } from "@chronik/core/sim";
 import type { AdminCommand } from "@chronik/core/view";
 import { aimedAction } from "../../ui/controls/command/groupScope.ts";
 import { playDisabledReason } from "../../ui/controls/time/playButton.ts";
-import type { Intent, NewClient, PageState, Selection, ShareKind } from "../../ui/page.ts";
+import type { Intent, PageState, Selection, ShareKind } from "../../ui/page.ts";
+import { startAction } from "../../ui/panels/clients/simulatedClients.ts";
 import { isInLab, isOnStage } from "../../ui/route.ts";
 import type { Destination } from "../../ui/route.ts";
 import type { LessonIntent } from "../../ui/screens/lesson/lesson.ts";
@@ -163,6 +163,8 @@ function dispatch(intent: Intent, parts: IntentParts): void {
         parts.select({ kind: "partition", partition: intent.partition });
       }
       return select(store, { selectedPartition: intent.partition });
+    case "selectClient":
+      return select(store, { selectedClient: intent.client });
     case "brush":
       if (store.pending().brush === intent.id) return;
       return select(store, { brush: intent.id });
@@ -227,21 +229,6 @@ function showInLab(selection: Selection | null, parts: IntentParts): void {
 function select(store: PageStore, part: Partial<PageState>): void {
   store.change(part);
   store.flush();
-}
-
-/** Client 1 sends the user's own requests, so producers and consumers are numbered from 2. */
-const CLIENT_MIN = 2;
-const KEY_COUNT = 10;
-const VALUE_BYTES = 16;
-
-/** Returns null if the client limit has been reached. */
-export function startAction(wanted: NewClient, { world }: PageState): ActionBody | null {
-  const taken = new Set(world?.clients.map(({ id }) => id));
-  let client = CLIENT_MIN;
-  while (taken.has(client)) client++;
-  if (client > CLIENTS_MAX) return null;
-  if (wanted.kind !== "startProducer") return { ...wanted, client };
-  return { ...wanted, client, keyCount: KEY_COUNT, valueBytes: VALUE_BYTES };
 }
 
 function stepCommand(

@@ -29,6 +29,7 @@ import { save } from "../share/share.ts";
 import { Explanations } from "./explanations.ts";
 import { describeEditedFailure, describeFailure, downloadFailed } from "./failure.ts";
 import { fullProblem } from "./fullRun.ts";
+import { serveGroupSpeed } from "./groupSpeed.ts";
 import { Links } from "./links.ts";
 import { Messages } from "./messages.ts";
 import type { Notebook } from "../notes/notebook.ts";
@@ -108,6 +109,7 @@ export class Runner {
     this.#explanations = new Explanations(store, player, { isIdle, isLive: () => !!this.#live });
     this.#programs = new Programs(host, player, isIdle);
     servePeriods(store);
+    serveGroupSpeed(store, playback);
     const showFrame: LiveRunHost["showFrame"] = (frame, world) =>
       this.#frameArrived(frame, world, null);
     this.liveHost = { port: () => this.#port, store, playback, player, showToast, showFrame };

@@ -1,5 +1,6 @@
 import { formatSeconds, isEqual } from "@chronik/core/base";
 import { changedOptions } from "@chronik/core/sim/actions";
+import { perClient } from "@chronik/core/view/parts";
 import { pageOptions } from "@chronik/core/sim/base";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import type { PartitionView, WorldView } from "@chronik/core/view";
@@ -87,9 +88,9 @@ function lastCalls({ shared, world }: Moment): readonly Call[] {
   const calls: Call[] = [];
   for (let index = run.actions.length - 1; index >= firstIndex; index--) {
     const action = run.actions[index]!;
-    const text = callOf(action, run.actions.slice(0, index), world);
-    if (text === null || action.atUs > viewAtUs) break;
-    calls.unshift({ index, atUs: action.atUs, text });
+    const texts = perClient(action).map((one) => callOf(one, run.actions.slice(0, index), world));
+    if (texts.includes(null) || action.atUs > viewAtUs) break;
+    calls.unshift(...texts.map((text) => ({ index, atUs: action.atUs, text: text! })));
   }
   return calls;
 }

@@ -8,6 +8,35 @@ export function pageOptions(options: RunOptions): RunOptions {
   return { ...options, clientDeliveryTimeoutUs };
 }
 
+/** Shortens the timers that have Kafka's values by default, so that the Lab shows their effects within seconds. */
+export const LAB_OPTIONS = {
+  logRetentionCheckIntervalMs: 500,
+  metadataMaxAgeUs: 3_000_000,
+  groupConsumerHeartbeatIntervalMs: 2_000,
+  groupConsumerSessionTimeoutMs: 6_000,
+  groupInitialRebalanceDelayMs: 1_000,
+} satisfies Partial<RunOptions>;
+
+/** The defaults of Kafka 4's brokers and Java clients, for every timer that the page shortens outside Raft. */
+export const KAFKA_TIMEOUTS = {
+  logRetentionCheckIntervalMs: 300_000,
+  metadataMaxAgeUs: 300_000_000,
+  groupConsumerHeartbeatIntervalMs: 5_000,
+  groupConsumerSessionTimeoutMs: 45_000,
+  groupInitialRebalanceDelayMs: 3_000,
+  groupSessionTimeoutMs: 45_000,
+  consumerMaxPollIntervalMs: 300_000,
+  consumerCommitIntervalUs: 5_000_000,
+  clientRequestTimeoutUs: 30_000_000,
+  clientDeliveryTimeoutUs: 120_000_000,
+  clientCreateTimeoutUs: 60_000_000,
+  producerDeliveryTimeoutUs: 120_000_000,
+  produceTimeoutMs: 30_000,
+  replicaLagTimeMaxUs: 30_000_000,
+  brokerHeartbeatIntervalUs: 2_000_000,
+  brokerSessionTimeoutUs: 9_000_000,
+} satisfies Partial<RunOptions>;
+
 export const TEST_OPTIONS = {
   autoCreateTopics: true,
   topicSegmentBytesMin: SEGMENT_BYTES_MIN,

@@ -179,6 +179,7 @@ export class BrokerViews {
       transactions: this.#transactions?.of(world, scene.partitions) ?? null,
       ...(external && { external }),
       clients: this.#clients.of(clients, world.ledger),
+      ...(world.clientSettings?.[0] && { clientSettings: world.clientSettings }),
       requestFaults: requestFaultViews(world.requestFaults ?? [], this.served),
       adminAnswers: this.#lastCommands
         .of(history.requests)

@@ -206,6 +206,7 @@ function clientView(client: Running): ClientView {
   return {
     ...view,
     assignedCount: client.assigned.length,
+    ...(client.errorCode !== undefined && { errorName: errorName(client.errorCode) }),
     ...(group !== null && { group }),
     ...(groupProtocol && { groupProtocol }),
     ...(isolationLevel && { isolationLevel }),
@@ -230,10 +231,8 @@ function clientFacts(client: Running): readonly ClientFactView[] {
     if (producerId >= 0) facts.push({ what: "producer id", number: producerId });
     return facts;
   }
-  const { group, generation, assigned, readCount, topic, errorCode } = client;
+  const { group, generation, assigned, readCount, topic } = client;
   const facts = [{ what: "read", number: readCount }];
-  if (errorCode !== undefined)
-    facts.unshift({ what: `${errorName(errorCode)}, error code`, number: errorCode });
   const counter = client.groupProtocol === "consumer" ? "epoch" : "generation";
   if (group !== null) facts.push({ what: `group ${group}, ${counter}`, number: generation });
   for (const { partition, position } of assigned) {

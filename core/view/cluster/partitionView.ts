@@ -188,6 +188,7 @@ function partitionView(
   const alive = replicaLogs.filter((log) => log.alive).map(({ node }) => node);
   const leaderAlive = alive.includes(nodeName(leader));
   const least = minIsrOf(topicMetadata, partition);
+  const retention = topicMetadata.otherOptions?.["retention.ms"];
   return {
     name,
     topic,
@@ -205,6 +206,7 @@ function partitionView(
     proposedInEntry,
     minInsyncReplicas: least,
     uncleanElection: topicMetadata.config.uncleanLeaderElection,
+    ...(retention !== undefined && { retentionMs: Number(retention) }),
     underReplicated: isr.length < replicas.length - partition.addingReplicas.length,
     belowMinIsr: group === 0 && isr.length < least,
     offline:

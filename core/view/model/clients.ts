@@ -1,3 +1,4 @@
+import type { ConsumerSettings, ProducerSettings } from "../../clients/clientSide.ts";
 import type { AssignmentChange } from "../../clients/history.ts";
 import type { ConsumerTuning } from "../../clients/consumer/tuning.ts";
 import type { ConsumptionView, PollView } from "./consumption.ts";
@@ -37,6 +38,8 @@ export interface BrokerPartView {
   readonly external?: ExternalClientsView;
   /** Running producers, consumers and external clients. */
   readonly clients: readonly ClientView[];
+  /** The settings that each producer and consumer last got, even if it is not running. Absent until one starts. */
+  readonly clientSettings?: readonly (ProducerSettings | ConsumerSettings)[];
   /** The active request faults and the most recent others, oldest first. */
   readonly requestFaults: readonly RequestFaultView[];
   /** The responses to admin commands, newest last. */
@@ -214,6 +217,8 @@ export interface ClientView {
   /** For example "running", "failed" or "joining". */
   readonly state: string;
   readonly isStopping: boolean;
+  /** The name of the error after which a consumer has failed, such as "OFFSET_OUT_OF_RANGE". */
+  readonly errorName?: string;
   readonly facts: readonly ClientFactView[];
   /** The number of a producer's records that were acknowledged. */
   readonly acknowledgedCount?: number;

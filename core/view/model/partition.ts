@@ -27,6 +27,8 @@ export interface PartitionView {
   readonly minInsyncReplicas: number;
   /** Whether unclean leader elections are allowed. */
   readonly uncleanElection: boolean;
+  /** The topic's own retention.ms, if it has one. */
+  readonly retentionMs?: number;
   readonly underReplicated: boolean;
   /** Whether acks=all is rejected. Always false for Raft partitions, which need a majority instead. */
   readonly belowMinIsr: boolean;

@@ -43,6 +43,7 @@ export type RequestKind =
   | "produce"
   | "fetch"
   | "createTopics"
+  | "alterConfigs"
   | "admin"
   | "metadata"
   | "listOffsets"

@@ -83,7 +83,7 @@ const REQUESTS: Partial<Record<MetadataCommand["kind"], readonly string[]>> = {
   createTopic: ["createTopic"],
   deleteTopic: ["deleteTopic"],
   createPartitions: ["createPartitions"],
-  alterTopic: ["alterTopic"],
+  alterTopic: ["alterTopic", "setRetention"],
   reassignPartition: ["reassign", "rebalance"],
   removeNode: ["removeNode", "repair"],
   setPartitionLeader: ["electPreferredLeaders"],

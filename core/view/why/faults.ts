@@ -166,6 +166,7 @@ const EFFECTS: { readonly [Kind in Action["kind"]]: Effect<ActionOf<Kind>> | nul
   setVoters: null,
   addVoter: null,
   createTopic: null,
+  setRetention: null,
   deleteTopic: null,
   admin: null,
   startProducer: null,

@@ -1,3 +1,4 @@
+import { clientsOf } from "../../actions/programActions.ts";
 import { cached } from "../../base/maps.ts";
 import type { Action } from "../../actions/actions.ts";
 import type { ConsumerEvent } from "../../clients/consumer/consumerEvent.ts";
@@ -124,7 +125,8 @@ export class Consumption {
     if (action.kind === "startConsumer") this.#processors.delete(action.client);
     else if (action.kind === "startProcessor") this.#processors.add(action.client);
     else if (action.kind === "stopClient")
-      for (const { running } of this.groups.values()) running.delete(action.client);
+      for (const { running } of this.groups.values())
+        for (const client of clientsOf(action)) running.delete(client);
     else if (action.kind === "resetOffsets")
       for (const lane of this.groups.get(action.group)?.current ?? [])
         if (lane.log.topic === action.topic) lane.resetAskedAtUs = action.atUs;

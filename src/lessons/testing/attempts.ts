@@ -6,7 +6,7 @@ import { aimedAction } from "../../../ui/controls/command/groupScope.ts";
 import { objectCommands } from "../../../ui/controls/command/objectCommands.ts";
 import { storyCommands } from "../../../ui/controls/menu/storyCommands.ts";
 import type { PageState } from "../../../ui/page.ts";
-import { startAction } from "../../app/intents.ts";
+import { startAction } from "../../../ui/panels/clients/simulatedClients.ts";
 import { choosePartition } from "../../session/choosePartition.ts";
 import { Prompter } from "../../session/prompter.ts";
 import type { Lesson } from "../lesson.ts";

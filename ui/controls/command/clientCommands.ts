@@ -1,19 +1,23 @@
-import type { ClientView } from "@chronik/core/view";
+import type { ConsumerSettings, ProducerSettings } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
+import { isProducer } from "../../panels/clients/simulatedClients.ts";
 import { leaderOf } from "../../scenes/cluster/group.ts";
 import { nextRecord } from "../../scenes/partition/nextRecord.ts";
 import { selectPartition } from "../../shared/selectPartition.ts";
 import { ACKS, ACKS_CHOICES } from "../form/acks.ts";
-import { acts, does, firstReason, forAction, starts } from "./command.ts";
+import { acts, does, firstReason, forAction } from "./command.ts";
 import type { Command } from "./command.ts";
+import { joinCommands, showsSettings } from "./consumerCommands.ts";
 import { selects } from "./panelCommands.ts";
+import { poisonCommand } from "./partitionCommands.ts";
 import { transactionCommands } from "./transactionCommands.ts";
 
-/** Commands for a running client. c1 is the user's own client and cannot be stopped. */
+const PROGRAM = { section: "client", words: "producer consumer program" };
+
+/** Commands for a client. c1 is the user's own client and cannot be stopped. */
 export function clientCommands(name: string, state: PageState): readonly Command[] {
   const { world } = state;
   const client = world?.clients.find((one) => one.name === name);
-  const base = { section: "client", words: "producer consumer program" };
   const show: Command = {
     id: "showClients",
     name: "Show clients",
@@ -21,8 +25,10 @@ export function clientCommands(name: string, state: PageState): readonly Command
     disabledReason: null,
     does: selects({ kind: "clients" }),
   };
-  if (world === null || client === undefined)
-    return name === "c1" ? [...acksCommands(state), ...resendCommands(state), show] : [];
+  if (name === "c1") return [...acksCommands(state), ...resendCommands(state), show];
+  const settings = world?.clientSettings?.find((one) => `c${one.client}` === name);
+  const own = settings === undefined ? [] : programCommands(settings, state);
+  if (world === null || client === undefined) return own;
   // An external client runs outside the simulation, so the page cannot stop it.
   if (client.kind === "guest") {
     const { what: clientId } = client;
@@ -37,26 +43,54 @@ export function clientCommands(name: string, state: PageState): readonly Command
     };
     return [requests, show];
   }
-  const { id } = client;
+  const { id, topic, group = null } = client;
   return [
     ...transactionCommands(name, world),
-    ...joinCommands(client),
+    ...joinCommands({ topic, group, ...settings }),
     {
-      ...base,
+      ...PROGRAM,
       id: `stop:${name}`,
       name: `Stop ${name}`,
       disabledReason: firstReason([client.isStopping, "The client is already stopping."]),
       does: acts({ kind: "stopClient", client: id, crash: false }),
     },
     {
-      ...base,
+      ...PROGRAM,
       id: `crash:${name}`,
       name: `Crash ${name}`,
       disabledReason: null,
       does: acts({ kind: "stopClient", client: id, crash: true }),
     },
+    ...own,
     show,
   ];
+}
+
+/** Commands for a producer or consumer that also apply after it has stopped. */
+function programCommands(
+  settings: ProducerSettings | ConsumerSettings,
+  state: PageState,
+): readonly Command[] {
+  const { client } = settings;
+  const restart: Command = {
+    ...PROGRAM,
+    id: `restartClient:c${client}`,
+    name: `Restart c${client}`,
+    disabledReason: null,
+    does: acts({ kind: "restartClient", client }),
+  };
+  if (isProducer(settings)) return [restart, poisonCommand(settings.topic)];
+  if (settings.group === null) return [restart];
+  const change: Command = {
+    id: `settings:c${client}`,
+    name: `Settings of c${client}`,
+    short: "Settings",
+    words: "consumer slow work poll commit session static offset reset poison",
+    section: "view",
+    disabledReason: null,
+    does: showsSettings(client, settings.group, state),
+  };
+  return [restart, change];
 }
 
 /** Sends the next record to the partition in use, with each value of acks. */
@@ -104,18 +138,6 @@ export function resendCommands({ world, followed }: PageState): readonly Command
       ),
     },
   ];
-}
-
-/** Adds a consumer to the group of a client. */
-export function joinCommands({ topic, group }: ClientView): readonly Command[] {
-  if (group === undefined) return [];
-  return (["classic", "consumer"] as const).map((groupProtocol) => ({
-    id: `join:${group}:${groupProtocol}`,
-    name: `Add a ${groupProtocol === "classic" ? "classic" : "KIP-848"} consumer to ${group}`,
-    section: "programs",
-    disabledReason: null,
-    does: starts({ kind: "startConsumer", topic, group, groupProtocol }),
-  }));
 }
 
 export function requestCommands(id: number, { world }: PageState): readonly Command[] {

@@ -225,9 +225,11 @@ describe("partition commands", () => {
       "minIsr:__groups:2",
       "minIsr:__groups:3",
       "unclean:__groups",
+      ...[3_000, 10_000, 60_000, 604_800_000].map((ms) => `retention:__groups:${ms}`),
       "addPartition:__groups",
       "producer:__groups",
       "consumer:__groups",
+      "poison:__groups",
       "deleteTopic:__groups",
     ]);
   });

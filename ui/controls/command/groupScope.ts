@@ -84,6 +84,7 @@ const SCOPES: {
   handOver: ["kafka"],
   consume: ["kafka"],
   createTopic: ["kafka"],
+  setRetention: ["kafka"],
   deleteTopic: ["kafka"],
   retireTopic: ["kafka"],
   admin: ["kafka"],

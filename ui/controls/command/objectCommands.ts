@@ -2,16 +2,11 @@ import { flightLabel } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
 import { groupNames, transactionalIds } from "../../screens/lab/selection.ts";
 import { stageMenu } from "../../screens/stage/stageMenu.ts";
-import {
-  acksCommands,
-  clientCommands,
-  joinCommands,
-  requestCommands,
-  resendCommands,
-} from "./clientCommands.ts";
+import { acksCommands, clientCommands, requestCommands, resendCommands } from "./clientCommands.ts";
 import { clusterCommands, powerCommands } from "./clusterCommands.ts";
 import type { Command } from "./command.ts";
 import { does } from "./command.ts";
+import { consumerCommands } from "./consumerCommands.ts";
 import { lessonCommands } from "./lessonCommands.ts";
 import { linkCommands } from "./linkCommands.ts";
 import { brushedFlight, messageCommands, readCommand } from "./messageCommands.ts";
@@ -111,9 +106,8 @@ function ownCommands(ref: string, state: PageState): ObjectCommands | null {
     case "group": {
       const id = ref.slice("group:".length);
       const group = state.world?.groups.find((one) => one.name === id);
-      const member = state.world?.clients.find((client) => client.group === id);
       const commands = [
-        ...(member ? joinCommands(member) : []),
+        ...consumerCommands(id, state),
         ...(group ? groupCommands(group, state) : []),
       ];
       return { title: `group ${id}`, commands };
@@ -203,6 +197,8 @@ export function allCommands(state: PageState): readonly Command[] {
     ...acksCommands(state),
     ...resendCommands(state),
     ...(world?.clients ?? []).flatMap(({ name }) => clientCommands(name, state)),
+    ...(world?.clientSettings ?? []).flatMap(({ client }) => clientCommands(`c${client}`, state)),
+    ...groupNames(state).flatMap((group) => consumerCommands(group, state)),
     ...(inFlight.length === 0 ? messageCommands(null, state) : []),
     ...inFlight.flatMap((flight) => messageCommands(flight, state)),
     ...nodes.flatMap((from, at) =>

@@ -1,4 +1,5 @@
 import type { PartitionView } from "@chronik/core/view";
+import { appliesRetention, POISON_VALUE, RETENTION_DEFAULT_MS } from "@chronik/core/view/parts";
 import { PRODUCE_KEY } from "../focusTargets.ts";
 import type { PageState } from "../../page.ts";
 import { nextRecord } from "../../scenes/partition/nextRecord.ts";
@@ -58,7 +59,8 @@ const INTERNAL = "This is an internal topic.";
 export const isInternal = (topic: string): boolean => topic.startsWith("__");
 
 /** Commands for a whole topic; empty if the topic does not exist. */
-export function topicCommands(topic: string, { world }: PageState): readonly Command[] {
+export function topicCommands(topic: string, state: PageState): readonly Command[] {
+  const { world } = state;
   const partitions = Object.values(world?.partitions ?? {}).filter((one) => one.topic === topic);
   const [first] = partitions;
   if (first === undefined) return [];
@@ -77,7 +79,7 @@ export function topicCommands(topic: string, { world }: PageState): readonly Com
       disabledReason: null,
       does: acts({ kind: "admin", command: { kind: "electPreferredLeaders", topic } }),
     },
-    ...settingCommands(first).map((one) => ({
+    ...[...settingCommands(first), ...retentionCommands(first, state)].map((one) => ({
       ...one,
       disabledReason: internal ?? one.disabledReason,
     })),
@@ -93,6 +95,7 @@ export function topicCommands(topic: string, { world }: PageState): readonly Com
       }),
     },
     ...programCommands(topic),
+    { ...poisonCommand(topic), disabledReason: internal },
     {
       ...base,
       id: `deleteTopic:${topic}`,
@@ -139,6 +142,53 @@ function settingCommands(partition: PartitionView): readonly Command[] {
   };
   return [...mins, unclean];
 }
+
+export const NO_RETENTION = "Retention is disabled in this run. “New cluster…” starts one with it.";
+
+const RETENTIONS = {
+  "3 s": 3_000,
+  "10 s": 10_000,
+  "1 min": 60_000,
+  "7 days": RETENTION_DEFAULT_MS,
+};
+
+function retentionCommands(partition: PartitionView, { scenario }: PageState): readonly Command[] {
+  const { topic, retentionMs: current = RETENTION_DEFAULT_MS } = partition;
+  const isEnabled = appliesRetention(scenario.options);
+  const submenu: Submenu = { name: `Retention of ${topic}`, short: "Retention", picks: "one" };
+  return Object.entries(RETENTIONS).map(([span, retentionMs]) => ({
+    id: `retention:${topic}:${retentionMs}`,
+    name: `Keep the records of ${topic} for ${span}`,
+    short: span,
+    words: "retention.ms delete expire",
+    section: "topic",
+    submenu,
+    isOn: isEnabled && retentionMs === current,
+    disabledReason: firstReason(
+      [!isEnabled, NO_RETENTION],
+      [retentionMs === current, "Already selected."],
+    ),
+    does: acts({ kind: "setRetention", topic, retentionMs }),
+  }));
+}
+
+export const poisonCommand = (topic: string): Command => ({
+  id: `poison:${topic}`,
+  name: `Send a poison record to ${topic}`,
+  short: "Send a poison record",
+  words: "pill bad corrupt consumer crash dead letter",
+  section: "programs",
+  disabledReason: null,
+  does: acts({
+    kind: "produce",
+    node: null,
+    topic,
+    partition: 0,
+    key: "bad",
+    value: POISON_VALUE,
+    acks: -1,
+  }),
+});
 
 function programCommands(topic: string): readonly Command[] {
   const base = { section: "programs", disabledReason: firstReason([isInternal(topic), INTERNAL]) };

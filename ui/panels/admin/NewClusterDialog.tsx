@@ -1,13 +1,13 @@
 import { useState } from "react";
 import type { ReactNode } from "react";
 import { Form } from "../../controls/form/Form.tsx";
-import { TextField } from "../../controls/form/fields.tsx";
+import { CheckField, TextField } from "../../controls/form/fields.tsx";
 import { NumberField } from "../../controls/form/NumberField.tsx";
 import type { InitialTopic } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { Dialog } from "../notice/Dialog.tsx";
-import { draftError, minIsrOf, nextTopic } from "./clusterDraft.ts";
+import { draftError, hasKafkaTimeouts, minIsrOf, nextTopic, withTimeouts } from "./clusterDraft.ts";
 import type { ClusterDraft } from "./clusterDraft.ts";
 import { NODES_MAX, PARTITIONS_MAX, TOPIC_LETTERS_MAX } from "./limits.ts";
 import { OptionField } from "./OptionField.tsx";
@@ -26,6 +26,7 @@ export function NewClusterDialog({ onClose }: { readonly onClose: () => void }):
     controllerCount: given,
     topics: initial,
   });
+  const [isKafka, setKafka] = useState(hasKafkaTimeouts({ ...runOptions.defaults, ...options }));
   const { nodeCount, rackCount, controllerCount = nodeCount, topics } = draft;
   const change = (part: Partial<ClusterDraft>): void => setDraft({ ...draft, ...part });
   const error = isPaper ? null : draftError(draft);
@@ -37,7 +38,8 @@ export function NewClusterDialog({ onClose }: { readonly onClose: () => void }):
       rackCount,
       ...(controllerCount < nodeCount && { controllerCount }),
     };
-    dispatch({ kind: "openRun", seed, options: { ...kept, ...counts }, topics, isManual });
+    const timed = isPaper ? kept : withTimeouts(kept, runOptions.defaults, isKafka);
+    dispatch({ kind: "openRun", seed, options: { ...timed, ...counts }, topics, isManual });
     onClose();
   };
   return (
@@ -83,6 +85,12 @@ export function NewClusterDialog({ onClose }: { readonly onClose: () => void }):
                 onRemove={() => change({ topics: topics.toSpliced(at, 1) })}
               />
             ))}
+            <CheckField
+              label="Kafka’s own timeouts, such as a session of 45 s and a poll interval of 300 s"
+              title="The Lab’s timeouts are shorter, so that a run fits a minute"
+              checked={isKafka}
+              onChange={setKafka}
+            />
           </>
         )}
         <p className="small tone-bad" role="status" aria-label="Error">

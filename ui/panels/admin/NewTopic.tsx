@@ -1,6 +1,12 @@
 import type { PageState } from "../../page.ts";
 import { DEFAULT_TOPIC_CONFIG, TOPIC_OPTIONS } from "@chronik/core/view";
 import type { OptionValue, RequestView, TopicOption } from "@chronik/core/view";
+import {
+  appliesRetention,
+  RETENTION_DEFAULT_MS,
+  RETENTION_MIN_MS,
+  retentionConfigs,
+} from "@chronik/core/view/parts";
 import { useState } from "react";
 import { FieldForm } from "../../controls/form/FieldForm.tsx";
 import { CheckField, ChoiceField, TextField } from "../../controls/form/fields.tsx";
@@ -17,6 +23,10 @@ export function NewTopic() {
   const [replicationFactor, setReplicationFactor] = useState(3);
   // Only the options that the user has changed are sent, so that the others keep following their defaults.
   const [config, setConfig] = useState<Partial<typeof DEFAULT_TOPIC_CONFIG>>({});
+  const [retentionMs, setRetention] = useState(RETENTION_DEFAULT_MS);
+  const hasRetention = useView(({ scenario }) => appliesRetention(scenario.options));
+  const retention = hasRetention &&
+    retentionMs !== RETENTION_DEFAULT_MS && { configs: retentionConfigs(retentionMs) };
   const minInsyncReplicas = Math.floor(replicationFactor / 2) + 1;
   const shown = { ...DEFAULT_TOPIC_CONFIG, minInsyncReplicas, ...config };
   return (
@@ -25,7 +35,14 @@ export function NewTopic() {
       send="Create topic"
       isPrimary
       onSend={() =>
-        act({ kind: "createTopic", topic, partitionCount, replicationFactor, ...config })
+        act({
+          kind: "createTopic",
+          topic,
+          partitionCount,
+          replicationFactor,
+          ...config,
+          ...retention,
+        })
       }
       below={<LastResponse />}
     >
@@ -58,6 +75,15 @@ export function NewTopic() {
           onChange={(value) => setConfig({ ...config, [option.field]: value })}
         />
       ))}
+      {hasRetention ? (
+        <NumberField
+          label="retention.ms"
+          value={retentionMs}
+          min={RETENTION_MIN_MS}
+          max={RETENTION_DEFAULT_MS}
+          onChange={setRetention}
+        />
+      ) : null}
     </FieldForm>
   );
 }

@@ -1,6 +1,8 @@
+import type { RunOptions } from "@chronik/core/view";
+import { LAB_OPTIONS } from "@chronik/core/view/parts";
 import { expect, test } from "vitest";
 import type { InitialTopic } from "../../page.ts";
-import { draftError, nextTopic } from "./clusterDraft.ts";
+import { draftError, nextTopic, withTimeouts } from "./clusterDraft.ts";
 import type { ClusterDraft } from "./clusterDraft.ts";
 
 const ORDERS: InitialTopic = { topic: "orders", partitionCount: 12, replicationFactor: 3 };
@@ -31,4 +33,21 @@ test("a cluster stays valid however many topics are added, starting with none", 
     expect(draftError(draft)).toBeNull();
     draft = { ...draft, topics: [...draft.topics, nextTopic(draft)] };
   }
+});
+
+const DEFAULTS = { clientRequestTimeoutUs: 3_500_000 } as RunOptions;
+
+test("a new cluster gets Kafka's timeouts, and can return to the Lab's without losing other options", () => {
+  const lab = withTimeouts({ tickUs: 50_000, metadataMaxAgeUs: 7 }, DEFAULTS, false);
+  expect(lab).toMatchObject({ metadataMaxAgeUs: 7, logRetentionCheckIntervalMs: 500 });
+  const kafka = withTimeouts(lab, DEFAULTS, true);
+  expect(kafka).toMatchObject({
+    groupSessionTimeoutMs: 45_000,
+    consumerMaxPollIntervalMs: 300_000,
+  });
+  expect(withTimeouts(kafka, DEFAULTS, false)).toEqual({
+    ...LAB_OPTIONS,
+    tickUs: 50_000,
+    clientDeliveryTimeoutUs: 10_500_000,
+  });
 });

@@ -1,4 +1,6 @@
 import { fieldError } from "@chronik/core/view";
+import type { RunOptions } from "@chronik/core/view";
+import { KAFKA_TIMEOUTS, LAB_OPTIONS, pageOptions } from "@chronik/core/view/parts";
 import type { InitialTopic } from "../../page.ts";
 
 /** The contents of the form New cluster. */
@@ -51,4 +53,20 @@ export function nextTopic({ nodeCount, topics }: ClusterDraft): InitialTopic {
   const names = [...NAMES, ...topics.map((_, at) => `topic${at + 1}`)];
   const topic = names.find((name) => topics.every((one) => one.topic !== name))!;
   return { topic, partitionCount: nodeCount, replicationFactor: Math.min(3, nodeCount) };
+}
+
+export const hasKafkaTimeouts = (options: RunOptions): boolean =>
+  Object.entries(KAFKA_TIMEOUTS).every(([name, value]) => Reflect.get(options, name) === value);
+
+/** The open run's options with Kafka's timeouts, or else with the Lab's wherever that run has not chosen its own. */
+export function withTimeouts(
+  options: Partial<RunOptions>,
+  defaults: RunOptions,
+  isKafka: boolean,
+): Partial<RunOptions> {
+  if (isKafka) return { ...options, ...KAFKA_TIMEOUTS };
+  if (!hasKafkaTimeouts({ ...defaults, ...options })) return { ...LAB_OPTIONS, ...options };
+  const others = Object.entries(options).filter(([name]) => !(name in KAFKA_TIMEOUTS));
+  const { clientDeliveryTimeoutUs } = pageOptions(defaults);
+  return { ...Object.fromEntries(others), ...LAB_OPTIONS, clientDeliveryTimeoutUs };
 }

@@ -4,7 +4,7 @@ import { useView } from "../../pageContext.ts";
 import { reveal } from "../../shared/frame.ts";
 import { FaultsPanel } from "../faults/FaultsPanel.tsx";
 import { Requests } from "../request/Requests.tsx";
-import { ClientList } from "./ClientList.tsx";
+import { ClientList, StoppedClients } from "./ClientList.tsx";
 import { Groups } from "./Groups.tsx";
 import { Pending } from "./Pending.tsx";
 import { StartClients } from "./StartClients.tsx";
@@ -19,6 +19,7 @@ export function ClientsPanel() {
       <h2 ref={kind === "clients" ? reveal : null}>Start a client</h2>
       {isWatched ? <p className="quiet">{ONLY_WATCHED}</p> : <StartClients />}
       <ClientList />
+      <StoppedClients />
       <Transactions />
       <Groups />
       {isWatched ? null : <FaultsPanel />}

@@ -9,6 +9,13 @@ import { Task } from "../../controls/form/Task.tsx";
 import { topicOf } from "../../shared/partitionName.ts";
 import type { PageState } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
+import { lazyWithFallback } from "../../shared/lazy.ts";
+import { newConsumer } from "./simulatedClients.ts";
+import type { ConsumerChange } from "./simulatedClients.ts";
+
+const ConsumerFields = lazyWithFallback(
+  async () => (await import("./ConsumerFields.tsx")).ConsumerFields,
+);
 
 const RATE_MAX = 1_000;
 const NO_NAMES: readonly string[] = [];
@@ -106,23 +113,24 @@ function StartConsumer({ topic, topicField }: StartProps) {
   const rack = racks.includes(chosenRack) ? chosenRack : NO_RACK;
   const [isIncremental, setIncremental] = useState(false);
   const [isReadCommitted, setReadCommitted] = useState(false);
+  const [tuning, setTuning] = useState<ConsumerChange>({});
   const name = group.trim();
   const summary = [
     `Reads ${topic} ${name === "" ? "without a group" : `in the group ${name}`}`,
     isIncremental && name !== "" && "KIP-848",
     isReadCommitted && "read_committed",
     rack !== NO_RACK && `rack ${rack}`,
+    tuning.workMs && `${tuning.workMs} ms per record`,
   ];
-  const start = (): void => {
-    const client = {
-      kind: "startConsumer",
-      topic,
-      group: name === "" ? null : name,
-      ...(isIncremental && name !== "" && { groupProtocol: "consumer" as const }),
-      ...(isReadCommitted && { isolationLevel: "read_committed" as const }),
-    } as const;
-    dispatch({ kind: "startClient", client: rack === NO_RACK ? client : { ...client, rack } });
+  const consumer = {
+    topic,
+    group: name === "" ? null : name,
+    ...(isIncremental && { groupProtocol: "consumer" as const }),
+    ...(isReadCommitted && { isolationLevel: "read_committed" as const }),
+    ...(rack !== NO_RACK && { rack }),
+    ...tuning,
   };
+  const start = (): void => dispatch({ kind: "startClient", client: newConsumer(consumer) });
   return (
     <Task
       title="Consumer"
@@ -150,6 +158,11 @@ function StartConsumer({ topic, topicField }: StartProps) {
       {racks[0] === "" ? null : (
         <ChoiceField label="rack" value={rack} values={[NO_RACK, ...racks]} onChange={setRack} />
       )}
+      <ConsumerFields
+        consumers={[consumer]}
+        hasProtocol={false}
+        onChange={(change) => setTuning((before) => ({ ...before, ...change }))}
+      />
     </Task>
   );
 }

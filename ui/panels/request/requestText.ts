@@ -44,6 +44,7 @@ const VERBS: Readonly<Record<RequestView["kind"], string>> = {
   produce: "Produce to",
   fetch: "Read",
   createTopics: "Create topic",
+  alterConfigs: "Configure topic",
   admin: "Admin",
   metadata: "Get metadata",
   initProducerId: "Get a producer ID",

@@ -18,7 +18,7 @@ export function shownRequest(
 ): RequestView | undefined {
   const [newest] = requests;
   if (world === null || newest === undefined) return undefined;
-  const isChange = newest.kind === "createTopics" || newest.kind === "admin";
+  const isChange = ["createTopics", "alterConfigs", "admin"].includes(newest.kind);
   const hasSucceeded = newest.state === "ok" && recordOf(world, newest)?.isLost !== true;
   if (!hasSucceeded || !(isChange || newest.isSetup)) return newest;
   return requests.find((request) => {

@@ -1,4 +1,6 @@
 import type { ReactNode } from "react";
+import { clientCommands } from "../../controls/command/clientCommands.ts";
+import { perform } from "../../controls/command/perform.ts";
 import { newestRequest } from "../../panels/request/requestText.ts";
 import { usePage, useView } from "../../pageContext.ts";
 import { Actionable } from "../marks/Actionable.tsx";
@@ -72,9 +74,15 @@ interface PillProps {
 }
 
 function Pill({ name, at: { x, y }, em, more }: PillProps): ReactNode {
-  const { dispatch } = usePage();
+  const page = usePage();
   const isInLab = useView(({ route, embed }) => route.screen === "lab" && embed === null);
-  const showClients = (): void => dispatch({ kind: "select", selection: { kind: "clients" } });
+  const show = (): void => {
+    const own = clientCommands(name, page.store.getState()).find(
+      ({ id }) => id === `settings:${name}`,
+    );
+    if (own !== undefined && more === 0) perform(own, page);
+    else page.dispatch({ kind: "select", selection: { kind: "clients" } });
+  };
   const label = useView(({ world }) => {
     const client = world?.clients.find((one) => one.name === name);
     return client === undefined ? name : `${name}, ${client.what}, ${client.state}`;
@@ -92,7 +100,7 @@ function Pill({ name, at: { x, y }, em, more }: PillProps): ReactNode {
       label={`Client ${label}`}
       {...box}
       isRound
-      onSelect={isInLab ? showClients : undefined}
+      onSelect={isInLab ? show : undefined}
     >
       <g className="mark-pill mark-client">
         <rect {...box} rx={height / 2} />

@@ -10,7 +10,14 @@ import { AllInboxes } from "../../scenes/board/Inboxes.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import type { IconName } from "../../shared/glyph/Icon.tsx";
 import { ProduceForm } from "./ProduceForm.tsx";
-import { LEADER, MESSAGE, PRIMARY, actionInputs, selectionActions } from "./selectionActions.ts";
+import {
+  LEADER,
+  PLAIN,
+  PRIMARY,
+  THREE,
+  actionInputs,
+  selectionActions,
+} from "./selectionActions.ts";
 import { showsBoard } from "./tools/tabs.ts";
 
 /** These selections have a main action of their own. */
@@ -21,11 +28,12 @@ const WITHOUT_RECORDS: ReadonlySet<string> = new Set([
   "transaction",
   "message",
 ]);
-/** The classes of the sections that have large buttons and no heading. */
+/** The classes of the sections that have no heading. */
 const UNTITLED: Readonly<Record<string, string>> = {
   [PRIMARY]: "main-action",
   [LEADER]: "action-group",
-  [MESSAGE]: "action-group of-three",
+  [THREE]: "action-group of-three",
+  [PLAIN]: "action-group",
 };
 
 /** The primary actions, or the selection's own actions and faults. */

@@ -74,10 +74,11 @@ export function withName(selection: Selection, state: PageState): Selection {
 
 /** A group still has its consumers while its coordinator is down. */
 export function groupNames({ world }: PageState): readonly string[] {
-  const { groups = [], clients = [] } = world ?? {};
-  return [
-    ...new Set([...groups.map(({ name }) => name), ...clients.flatMap(({ group }) => group ?? [])]),
-  ];
+  const { groups = [], clients = [], clientSettings = [] } = world ?? {};
+  const joined = [...clients, ...clientSettings].flatMap(
+    (one) => ("group" in one && one.group) || [],
+  );
+  return [...new Set([...groups.map(({ name }) => name), ...joined])];
 }
 
 /** The ids of the running transactional producers, and those that a coordinator knows. */

@@ -4,6 +4,7 @@ import { clientCommands } from "../../controls/command/clientCommands.ts";
 import { clusterCommands } from "../../controls/command/clusterCommands.ts";
 import { does } from "../../controls/command/command.ts";
 import type { Command } from "../../controls/command/command.ts";
+import { resetMenu } from "../../controls/command/consumerCommands.ts";
 import { DELAYS_US, messageCommands } from "../../controls/command/messageCommands.ts";
 import { nodeCommands, stageCommands } from "../../controls/command/nodeCommands.ts";
 import { objectCommands } from "../../controls/command/objectCommands.ts";
@@ -15,12 +16,13 @@ import { requestFaultCommands } from "../../controls/command/requestFaultCommand
 import { readySteps, timeCommands } from "../../controls/command/timeCommands.ts";
 import { playDisabledReason } from "../../controls/time/playButton.ts";
 import type { PageState } from "../../page.ts";
+import { chosenConsumers, consumersOf, isRunning } from "../../panels/clients/simulatedClients.ts";
 import { leaderOf } from "../../scenes/cluster/group.ts";
 import { showsBoard } from "./tools/tabs.ts";
 
 /**
  * The buttons beside the selection, in order. Each is a command whose `short` is its label and whose `section` is
- * its heading, or one of the two below.
+ * its heading, or one of those below.
  */
 export function selectionActions(state: PageState): readonly Command[] {
   const all = actionsFor(state);
@@ -45,8 +47,10 @@ export const PRIMARY = "primary";
 /** The section of the overview's two faults. */
 export const LEADER = "leader";
 
-/** The section of a message's three faults. */
-export const MESSAGE = "message";
+/** The section of the three faults of a message or a consumer. */
+export const THREE = "three";
+/** A section without a heading. */
+export const PLAIN = "plain";
 
 /** A command's id, and its label if that is not the command's name. */
 type Choice = string | readonly [id: string, label: string];
@@ -203,7 +207,7 @@ function messageActions(id: number, state: PageState): readonly Command[] {
   return [
     ...section(PRIMARY, own, [`deliver:${id}`, `Deliver to ${flight.to}`]),
     ...section(
-      MESSAGE,
+      THREE,
       own,
       [`drop:${id}`, "Drop"],
       [`delay:${id}:${DELAYS_US[0]}`, "Delay"],
@@ -238,13 +242,17 @@ function partitionActions(name: string, state: PageState): readonly Command[] {
 
 function groupActions(group: string, state: PageState): readonly Command[] {
   const own = objectCommands(`group:${group}`, state)?.commands ?? [];
+  const model = chosenConsumers(group, state).at(-1);
+  const join = `join:${group}:${model?.groupProtocol ?? "classic"}`;
+  if (model !== undefined)
+    return [
+      ...section(PRIMARY, own, [join, "Add a consumer"]),
+      ...memberActions(group, state),
+      opens(PLAIN, "resetOffsets", "Reset offsets", `group:${group}`, resetMenu(group)),
+      allCommandsOf(PLAIN, `group:${group}`),
+    ];
   return [
-    ...section(
-      PRIMARY,
-      own,
-      [`join:${group}:classic`, "Add a consumer"],
-      [`join:${group}:consumer`, "KIP-848"],
-    ),
+    ...section(PRIMARY, own, [join, "Add a consumer"], [`join:${group}:consumer`, "KIP-848"]),
     ...section(
       "Faults",
       own,
@@ -253,6 +261,25 @@ function groupActions(group: string, state: PageState): readonly Command[] {
     ),
     ...section("Group", panelCommands(state), ["clients", "Clients and offsets"]),
     ...(own.length === 0 ? [] : [allCommandsOf("Group", `group:${group}`)]),
+  ];
+}
+
+/** These act on the consumer that the user has picked, or else on the newest one to which they apply. */
+function memberActions(group: string, state: PageState): readonly Command[] {
+  const all = consumersOf(group, state.world).map(({ client }) => client);
+  const { client } = chosenConsumers(group, state).at(-1)!;
+  const down = all.findLast((one) => !isRunning(one, state.world));
+  const restarted = client === state.selectedClient ? client : (down ?? client);
+  const button = (verb: string, id: string, of: number): Command => {
+    const commands = clientCommands(`c${of}`, state);
+    const [command] = section(THREE, commands, `${id}:c${of}`);
+    const disabledReason = `c${of} is not running.`;
+    return command ?? { id, name: `${verb} c${of}`, section: THREE, disabledReason, does: [] };
+  };
+  return [
+    button("Crash", "crash", client),
+    button("Stop", "stop", client),
+    button("Restart", "restartClient", restarted),
   ];
 }
 

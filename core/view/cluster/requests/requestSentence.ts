@@ -49,6 +49,8 @@ function taskOf({ facts, outcome }: RequestRecord): Task {
     }
     case "createTopics":
       return task("create", "created", `topic ${facts.topic}`);
+    case "alterConfigs":
+      return task("change", "changed", `the settings of ${facts.topic}`);
     case "admin":
       return adminTask(facts.command, response?.result ?? null);
     case "metadata":

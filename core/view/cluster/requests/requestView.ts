@@ -101,6 +101,7 @@ function targetOf(facts: RequestRecord["facts"]): string {
     case "fetch":
       return partitionName(facts.topic, facts.partition);
     case "createTopics":
+    case "alterConfigs":
       return facts.topic;
     case "admin":
       return adminTarget(facts.command);

@@ -60,6 +60,7 @@ const REQUESTS: readonly (Action["kind"] | undefined)[] = [
   "resend",
   "consume",
   "createTopic",
+  "setRetention",
   "deleteTopic",
   "admin",
   "repair",

@@ -1,4 +1,5 @@
 /** Why a member of a consumer group crashed, stopped or left. */
+import { clientsOf } from "../../../actions/programActions.ts";
 import type { ConsumerEvent } from "../../../clients/consumer/consumerEvent.ts";
 import type { AssignmentChange } from "../../../clients/history.ts";
 import type { Action, CausedEvent } from "../../../sim/index.ts";
@@ -46,7 +47,7 @@ export const actionOn = (
   past.last(
     "actionTaken",
     ({ atUs, event: { action } }) =>
-      atUs <= untilUs && "client" in action && action.client === client && matches(action),
+      atUs <= untilUs && clientsOf(action).includes(client) && matches(action),
   );
 
 /** That action as a clause. */
@@ -68,7 +69,7 @@ export const poisonCrash = (one: EventOf<"poisonRead">): Finding =>
 export function crashOf(past: Past, client: number, atUs: number): Finding {
   const isOwn = (one: CausedEvent): boolean => {
     const about = one.event.kind === "actionTaken" ? one.event.action : one.event;
-    return one.atUs === atUs && "client" in about && about.client === client;
+    return one.atUs === atUs && clientsOf(about).includes(client);
   };
   const [poison, taken] = [past.last("poisonRead", isOwn), past.last("actionTaken", isOwn)];
   if (poison !== null) return poisonCrash(poison);

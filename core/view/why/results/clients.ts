@@ -1,3 +1,4 @@
+import { clientsOf } from "../../../actions/programActions.ts";
 import type { Action, CausedEvent, RequestRecord } from "../../../sim/index.ts";
 import { clientName } from "../../cluster/eventContext.ts";
 import { GROUP_REASONS } from "../../narration/events/groupEventView.ts";
@@ -68,7 +69,10 @@ function concerns(past: Past, taken: Taken, change: Trigger | Change): boolean {
   const [{ action }, { event }] = [taken.event, change];
   if (event.kind === "transactionChanged")
     return Reflect.get(startOf(past, taken) ?? {}, "transactionalId") === event.transactionalId;
-  if ("client" in action) return clientOf(past, change as Trigger) === clientName(action.client);
+  if ("client" in action) {
+    const member = clientOf(past, change as Trigger);
+    return clientsOf(action).some((client) => clientName(client) === member);
+  }
   return "group" in action && action.group === event.groupId;
 }
 

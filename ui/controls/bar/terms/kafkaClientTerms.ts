@@ -75,7 +75,7 @@ export const KAFKA_CLIENT_TERMS: readonly (Term | Addition)[] = [
   {
     word: "delivery semantics",
     meaning:
-      "Without retries, a record arrives at most once, and with them at least once. Idempotence removes a producer’s duplicates, and transactions extend that to reading, processing and writing within Kafka. A consumer with effects elsewhere must itself tolerate or detect duplicates.",
+      "A record is delivered at most once without retries or if the consumer commits before its work, and at least once with retries and commits after the work. Idempotence removes a producer’s duplicates, and transactions extend that to reading, processing and writing within Kafka. A consumer with effects elsewhere must itself tolerate or detect duplicates.",
     otherNames: ["exactly once", "at least once", "at most once", "exactly-once semantics", "EOS"],
     words: "delivery guarantees, end to end, avoid duplicate processing",
   },
@@ -104,7 +104,7 @@ export const KAFKA_CLIENT_TERMS: readonly (Term | Addition)[] = [
     word: "key",
     meaning:
       "An optional part of a record, whose hash picks the partition unless the producer names one, so records with the same key stay in order. Different keys may share a partition, and a frequent key makes its partition busier than the others. Without a key, the producer spreads records over the partitions, in Java one batch at a time.",
-    otherNames: ["message key", "partition key", "partitioner"],
+    otherNames: ["message key", "partition key", "partitioner", "hot key"],
     words:
       "is a key required, null key, partitioning, round robin, sticky, uneven distribution, hot partition, skew, one consumer overloaded, all messages go to one partition, send to a specific partition",
   },
@@ -153,8 +153,8 @@ export const KAFKA_CLIENT_TERMS: readonly (Term | Addition)[] = [
   {
     word: "poison record",
     meaning:
-      "A record that a consumer fails on at every attempt. A broker does not redeliver or skip single records for a consumer group, so the application must retry it, or move past its offset. Many first write it to a dead letter topic.",
-    otherNames: ["poison pill", "dead letter topic"],
+      "A record that a consumer fails on at every attempt. A broker does not redeliver or skip single records for a consumer group, so the application must retry it, or move past its offset. Many first write it to a dead-letter topic.",
+    otherNames: ["poison pill", "dead-letter topic"],
     words: "skip a bad message, exception while processing, retry a failed message, nack, DLQ",
   },
   {
