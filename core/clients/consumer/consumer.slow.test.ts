@@ -81,7 +81,10 @@ describe.each(["classic", "consumer"] as const)("with the %s protocol", (protoco
   test("a member that misses its deadline leaves, cannot commit, and repeats its poll", () => {
     const { fill, consume, wait, offsets, eventsOf, world } = lab(protocol);
     fill(10);
-    consume(3, { workMs: 300, maxPollRecords: 5, maxPollIntervalMs: 1_000, commit: "after" });
+    // With KIP-848, an empty group would accept the commit.
+    const instanceId = protocol === "consumer" ? "a" : null;
+    const slow = { workMs: 300, maxPollRecords: 5, maxPollIntervalMs: 1_000 };
+    consume(3, { ...slow, commit: "after", instanceId });
     wait(8);
     const [missed] = eventsOf("pollDeadlineMissed");
     expect(missed).toMatchObject({
@@ -205,6 +208,28 @@ test("a new group at the latest offset may commit it without reading", () => {
   wait(3);
   expect(offsets()).toEqual([]);
   expect(world.history.commits).toMatchObject([{ offset: 3 }]);
+});
+
+test("an automatic commit that waited for a poll starts the next interval", () => {
+  const { world, fill, consume, wait } = lab("classic");
+  fill(12);
+  consume(3, { workMs: 700, maxPollRecords: 1 });
+  wait(7);
+  const offsets = world.history.commits.map(({ offset }) => offset);
+  expect(offsets.slice(1, 4).map((offset, at) => offset - offsets[at]!)).toEqual([2, 2, 2]);
+});
+
+test("a static member whose commit is fenced processes no further poll", () => {
+  const { fill, consume, wait, eventsOf } = lab("classic");
+  fill(30);
+  const settings = { workMs: 100, maxPollRecords: 1, commit: "after", instanceId: "a" };
+  consume(3, settings);
+  wait(1);
+  consume(4, settings);
+  wait(3);
+  const fenced = { client: 3, errorCode: ErrorCode.FENCED_INSTANCE_ID };
+  expect(eventsOf("commitFailed")).toMatchObject([fenced]);
+  expect(eventsOf("consumerFailed")).toMatchObject([fenced]);
 });
 
 test("a stop cancels a restart", () => {

@@ -51,6 +51,8 @@ export class Consumer implements Program {
   #errorCode: ErrorCode | null = null;
   /** Null while the application waits inside a poll. */
   #work: Work | null = null;
+  /** A fatal error that the next poll throws. */
+  #dueError: ErrorCode | null = null;
   #isCommitDue = false;
   #isDeadlineWatched = false;
 
@@ -107,7 +109,9 @@ export class Consumer implements Program {
 
   get probe(): ConsumerProbe {
     const { client, topic, group, groupProtocol, isolationLevel } = this.#settings;
-    const state = this.#state === "running" ? (this.#member?.state ?? "stable") : this.#state;
+    // The application learns of its member's failure only at its next poll.
+    const membership = this.#member?.state === "over" ? undefined : this.#member?.state;
+    const state = this.#state === "running" ? (membership ?? "stable") : this.#state;
     const positions = this.#member?.state === "left" ? [] : [...this.#fetcher.positions.values()];
     const work = this.#tuning.workMs > 0 ? this.#work : null;
     return {
@@ -173,7 +177,7 @@ export class Consumer implements Program {
 
   #process(poll: readonly Fetched[], work: Work): void {
     this.#fetcher.take(poll);
-    this.#fetcher.fetch();
+    this.#fetcher.prefetch();
     work.run(() => {
       if (this.#tuning.commit === "after") this.#offsets!.commitPoll(poll, () => this.#pollAgain());
       else this.#pollAgain();
@@ -183,9 +187,11 @@ export class Consumer implements Program {
   #pollAgain(): void {
     this.#work = null;
     if (this.#state === "stopping") return this.#close();
+    if (this.#dueError !== null) return this.#failed(this.#dueError);
     if (this.#isCommitDue) this.#autoCommit();
     this.#member?.polled();
     this.#poll();
+    this.#fetcher.fetch();
   }
 
   #deadlineOf({ startedAtUs }: Work): number {
@@ -241,7 +247,6 @@ export class Consumer implements Program {
       if (this.#state !== "running") return false;
       if (this.#work === null) this.#autoCommit();
       else this.#isCommitDue = true;
-      this.#scheduleAutoCommit();
       return true;
     });
   }
@@ -249,6 +254,7 @@ export class Consumer implements Program {
   #autoCommit(): void {
     this.#isCommitDue = false;
     if (!this.#offsets!.isCommitting) this.#offsets!.commitPositions(() => {});
+    this.#scheduleAutoCommit();
   }
 
   #assigned(partitions: readonly number[]): void {
@@ -293,6 +299,7 @@ export class Consumer implements Program {
 
   /** The consumer stays listed with its error until it is stopped. */
   #failed(errorCode: ErrorCode): void {
+    if (this.#work !== null) return void (this.#dueError ??= errorCode);
     if (this.#state === "running") this.#state = "failed";
     this.#errorCode = errorCode;
     this.#report({ kind: "consumerFailed", errorCode });

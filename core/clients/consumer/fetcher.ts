@@ -48,6 +48,8 @@ export interface Fetched {
 
 /** Called by a fetcher. */
 export interface FetchListener {
+  /** False while the application works on its records. */
+  isPolling(): boolean;
   /** A poll would now return something. */
   fetched(): void;
   report(fact: ConsumerFact): void;
@@ -64,7 +66,7 @@ type ResetPolicy = keyof typeof TIMESTAMPS;
 
 /**
  * Keeps a consumer's positions, and fetches ahead of its polls with one long-polling fetch at a time per broker. As in
- * Kafka, a partition is fetched again once polls have returned all that its last fetch brought.
+ * Kafka, a partition is fetched again once polls have returned all that its last fetch brought, and only inside a poll.
  */
 export class Fetcher {
   /** While paused, fetched records are discarded and a poll returns nothing. */
@@ -156,8 +158,12 @@ export class Fetcher {
     }
   }
 
-  /** Fetches from each partition whose position is known, and looks up the others. */
   fetch(): void {
+    if (this.#listener.isPolling()) this.prefetch();
+  }
+
+  /** Fetches from each partition whose position is known, and looks up the others, even as a poll returns. */
+  prefetch(): void {
     if (this.#isOver || this.isPaused) return;
     const toFind = new Map<NodeId, Position[]>();
     const toFetch = new Map<NodeId, Position[]>();

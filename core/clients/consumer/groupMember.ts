@@ -146,7 +146,7 @@ export class GroupMember {
     this.#round++;
   }
 
-  /** Handles an error in an OffsetCommit or OffsetFetch response, which never ends the membership. */
+  /** Handles an error in an OffsetCommit or OffsetFetch response, which ends the membership only if it is fenced. */
   handleCoordinatorError(errorCode: ErrorCode): void {
     if (this.#state === "stable") this.#handleError(errorCode, false);
   }
@@ -315,6 +315,8 @@ export class GroupMember {
       case ErrorCode.ILLEGAL_GENERATION:
         this.#generation = -1;
         return this.#rejoin();
+      case ErrorCode.FENCED_INSTANCE_ID:
+        return this.#fail(errorCode);
       default:
         // Heartbeats continue through the failures of commits, however often those are retried.
         if (!isOwnRequest) return;
@@ -327,6 +329,7 @@ export class GroupMember {
   }
 
   #fail(errorCode: ErrorCode): void {
+    this.#generation = -1;
     this.end();
     this.#parts.listener.failed(errorCode);
   }

@@ -39,6 +39,10 @@ export class GroupOffsets {
     return this.#queued !== null;
   }
 
+  get #isIncremental(): boolean {
+    return this.#settings.groupProtocol === "consumer";
+  }
+
   /** Sends OffsetFetch for the newly assigned partitions. */
   fetchCommitted(): void {
     const { topic, group: groupId } = this.#settings;
@@ -77,6 +81,8 @@ export class GroupOffsets {
   /** Commits all that polls have returned, and calls `then` whether or not that succeeds. */
   commitPositions(then: () => void): void {
     if (this.#queued !== null) return void this.#queued.push(() => this.commitPositions(then));
+    // Kafka's consumer for KIP-848 forgets its positions as soon as it is out of the group.
+    if (this.#isIncremental && this.#member.generation < 0) return then();
     this.#commit(this.#progress([]), then);
   }
 
@@ -108,7 +114,9 @@ export class GroupOffsets {
   #commit(progress: readonly Progress[], then: (outcome: Outcome) => void): void {
     const { client, topic, group, instanceId = null } = this.#settings;
     const { generation: generationId, memberId } = this.#member;
-    if (generationId < 0) {
+    // With KIP-848, a consumer outside its group commits like an operator's tool, which succeeds if the group is empty.
+    const isOutside = generationId < 0;
+    if (isOutside && (!this.#isIncremental || this.#member.coordinator === null)) {
       this.#reportFailure(progress, null);
       return then("failed");
     }
@@ -144,7 +152,7 @@ export class GroupOffsets {
         }
       }
       const errorCode = results.findLast((one) => one.errorCode !== ErrorCode.NONE)?.errorCode;
-      const isFinal = errorCode !== undefined && isFinalError(errorCode);
+      const isFinal = errorCode !== undefined && (isOutside || isFinalError(errorCode));
       if (isFinal) this.#reportFailure(rest, errorCode);
       if (errorCode !== undefined) this.#member.handleCoordinatorError(errorCode);
       then(isFinal ? "failed" : rest.length === 0 ? "committed" : "unknown");

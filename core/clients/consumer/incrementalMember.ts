@@ -179,6 +179,7 @@ export class IncrementalMember implements Member {
   }
 
   #fail(errorCode: ErrorCode): void {
+    this.#epoch = JOINING;
     this.end();
     this.#parts.listener.failed(errorCode);
   }
