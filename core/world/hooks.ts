@@ -87,7 +87,7 @@ export function eventSink(
   if (hooks.onEvent === undefined && hooks.causes === undefined) return null;
   history.onProduceFrame = (frame, request) => ledger.sent(frame, request);
   history.onAcknowledged = (record, tookUs) =>
-    ledger.summaryOf(record)?.acknowledgmentTimes.add(record.atUs, tookUs);
+    ledger.consumption.acknowledged(record, record.atUs, tookUs);
   history.onProcessed = (run) => ledger.consumption.processed(run);
   history.onSeek = (seek) => ledger.consumption.sought(seek);
   history.onAssigned = (change) => ledger.consumption.assigned(change);

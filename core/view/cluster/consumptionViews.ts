@@ -11,6 +11,7 @@ import type {
   StrokeView,
 } from "../model/consumption.ts";
 import type { WorldView } from "../model/world.ts";
+import { Memo } from "../memo.ts";
 import type { WorldSource } from "../source.ts";
 import { isInternal } from "./partitionView.ts";
 
@@ -23,6 +24,7 @@ const PAUSE_STEP_US = 100_000;
 export class ConsumptionViews {
   /** The partitions that have a lane in any case. */
   wanted: readonly string[] = [];
+  readonly #times = new Memo<WorldView["acknowledgmentTimes"]>();
   readonly #strokes = new WeakMap<StrokeView["points"], StrokeView>();
 
   of({ ledger, nowUs }: WorldSource): Pick<WorldView, "consumption" | "acknowledgmentTimes"> {
@@ -30,12 +32,10 @@ export class ConsumptionViews {
       .filter(({ lanes }) => lanes.size > 0)
       .map((group) => this.#groupView(group, nowUs - (nowUs % PAUSE_STEP_US)))
       .sort((a, b) => (a.group < b.group ? -1 : 1));
-    const times = ledger.summaries
-      .filter((log) => log.acknowledgmentTimes.points.length > 0 && !isInternal(log.topic))
-      .map((log) => [log.key, log.acknowledgmentTimes.points] as const);
+    const times = this.#times.of([ledger.consumption.timesRevision], () => timesOf(ledger));
     return {
       ...(consumption.length > 0 && { consumption }),
-      ...(times.length > 0 && { acknowledgmentTimes: Object.fromEntries(times) }),
+      ...(times && { acknowledgmentTimes: times }),
     };
   }
 
@@ -99,6 +99,13 @@ export class ConsumptionViews {
     const ends = [Math.min(...left.map((one) => one[0])), Math.max(...left.map((one) => one[1]))];
     return { kind, points: ends.map((offset) => [fromUs, offset]), ...merged };
   }
+}
+
+function timesOf({ summaries }: Ledger): WorldView["acknowledgmentTimes"] {
+  const times = summaries
+    .filter((log) => log.acknowledgmentTimes.points.length > 0 && !isInternal(log.topic))
+    .map((log) => [log.key, log.acknowledgmentTimes.points] as const);
+  return times.length === 0 ? undefined : Object.fromEntries(times);
 }
 
 export function pollView({ poll, group, topic }: ConsumerProbe, ledger: Ledger): PollView | null {

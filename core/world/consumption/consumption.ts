@@ -21,6 +21,8 @@ export interface Place {
 
 /** The ledger's record of who has processed which records, for each group and partition. */
 export class Consumption {
+  /** Changes with the acknowledgment times of any partition. */
+  timesRevision = 0;
   readonly groups = new Map<string, GroupHistory>();
   readonly externalMembers = new ExternalMembers(({ name, group: groupId }, { owned, atUs }) => {
     const logs = owned.flatMap(({ topic = "", partitions, ...id }) =>
@@ -50,6 +52,9 @@ export class Consumption {
     if (external !== undefined) return this.#served(external, atUs);
     this.externalMembers.observe(event, atUs);
     switch (event.kind) {
+      case "commandApplied":
+        if (event.command.kind === "deleteTopic") this.timesRevision++;
+        return;
       case "actionTaken":
         return this.#acted(event.action);
       case "offsetsCommitted":
@@ -71,6 +76,10 @@ export class Consumption {
         return this.#reported(event, atUs);
       default:
     }
+  }
+
+  acknowledged(place: Place, atUs: number, tookUs: number): void {
+    if (this.#logOf(place)?.acknowledgmentTimes.add(atUs, tookUs)) this.timesRevision++;
   }
 
   processed(run: ProcessedRun): void {
@@ -118,7 +127,7 @@ export class Consumption {
     this.externalMembers.answered(clientId, request, response, atUs);
     if (request.api !== "produce" || response.api !== "produce" || request.acks === 0) return;
     for (const one of response.partitions)
-      if (one.errorCode === 0) this.#logOf(one)?.acknowledgmentTimes.add(atUs, atUs - receivedAtUs);
+      if (one.errorCode === 0) this.acknowledged(one, atUs, atUs - receivedAtUs);
   }
 
   #acted(action: Action): void {

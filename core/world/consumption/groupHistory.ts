@@ -138,11 +138,12 @@ export class GroupHistory {
     }
     this.#trend.add(total, this.isWorkKnown);
     this.lagLine.moveTo(atUs, total.lag);
-    this.choice = chooseLanes(lanes, this.choice);
     const idle = [...this.running].filter((client) => !this.members.has(`c${client}`));
     this.risingLag = lanes.length === 0 ? null : lagReport(atUs, lanes, this.#trend, idle);
     if (this.risingLag !== null && this.lagReports.push(this.risingLag) > REPORTS_MAX)
       this.lagReports.shift();
+    const lagging = this.risingLag?.isAlone ? this.risingLag.lane : null;
+    this.choice = chooseLanes(lanes, this.choice, lagging, atUs);
   }
 
   #sum(valueOf: (lane: Lane) => number): number {

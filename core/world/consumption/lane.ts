@@ -61,7 +61,7 @@ interface LaneGroup {
   harmed(harm: Harm): void;
 }
 
-export const MARKS_MAX = 32;
+const MARKS_MAX = 32;
 const LANE_BYTES = 3_000;
 
 /** What one group has done with one partition. The sets hold record ids. */

@@ -1,6 +1,6 @@
 export type Point = readonly [atUs: number, value: number];
 
-export const POINTS_MAX = 96;
+const POINTS_MAX = 96;
 /** The objects behind one point or range, as measured in V8. */
 export const PAIR_BYTES = 80;
 /** Changes within this time share a corner. */
@@ -77,10 +77,11 @@ export class Peaks {
   points: readonly Point[] = [];
   #intervalUs = 500_000;
 
-  add(atUs: number, value: number): void {
+  /** Returns whether the value is a peak. */
+  add(atUs: number, value: number): boolean {
     const last = this.points.at(-1);
     const isSameInterval = last !== undefined && this.#indexOf(last[0]) === this.#indexOf(atUs);
-    if (isSameInterval && last[1] >= value) return;
+    if (isSameInterval && last[1] >= value) return false;
     this.points = [...(isSameInterval ? this.points.slice(0, -1) : this.points), [atUs, value]];
     while (this.points.length > PEAKS_MAX) {
       this.#intervalUs *= 2;
@@ -91,6 +92,7 @@ export class Peaks {
       }
       this.points = [...peaks.values()];
     }
+    return true;
   }
 
   #indexOf(atUs: number): number {

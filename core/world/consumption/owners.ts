@@ -5,7 +5,7 @@ export interface OwnerSpan {
   readonly owner: string | null;
 }
 
-export const SPANS_MAX = 64;
+const SPANS_MAX = 64;
 
 /** The members that have read one partition for a group. */
 export class Owners {
