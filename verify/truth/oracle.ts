@@ -6,6 +6,7 @@ import { judge, Oracle } from "../../core/view/why/oracle.contract.ts";
 import { isBrief } from "../../core/view/why/wording.contract.ts";
 import type { Claim } from "./claims/claim.ts";
 import { COMMAND_CLAIMS } from "./claims/commands.ts";
+import { CONSUMER_CLAIMS } from "./claims/consumers.ts";
 import { ELECTION_CLAIMS } from "./claims/elections.ts";
 import { ENTRY_CLAIMS } from "./claims/entries.ts";
 import { FAULT_CLAIMS } from "./claims/faults.ts";
@@ -20,6 +21,7 @@ import type { Played, Shown } from "./visit.ts";
 
 const CLAIMS: readonly Claim[] = [
   ...COMMAND_CLAIMS,
+  ...CONSUMER_CLAIMS,
   ...ELECTION_CLAIMS,
   ...ENTRY_CLAIMS,
   ...FAULT_CLAIMS,

@@ -22,6 +22,14 @@ interface Slots {
   readonly W: string;
   /** "entry 5" or "record a". */
   readonly E: string;
+  /** A client. */
+  readonly K: number;
+  /** The first and the last offset of "offset 4" or "offsets 4 to 6". */
+  readonly O: number[];
+  /** A duration, in microseconds. */
+  readonly U: number;
+  /** A rate, such as "about 1.5" or "none". */
+  readonly F: number;
 }
 
 const COUNTS = "one two three four five six seven eight nine".split(" ");
@@ -46,6 +54,13 @@ const SLOTS: { readonly [Name in keyof Slots]: readonly [RegExp, (text: string) 
     T: [/(\d+\.\d+\ss)/, String],
     W: [/\b([\w-]+)(?![\w-])/, String],
     E: [/\b((?:[Ee]ntry|[Rr]ecord) \w+)\b/, String],
+    K: [/\bc(\d+)\b/, Number],
+    O: [
+      /\boffsets? (\d+(?: to \d+)?)/,
+      (text) => [0, -1].map((at) => Number(text.split(" ").at(at))),
+    ],
+    U: [/([\d.]+\sm?s)\b/, (text) => Number.parseFloat(text) * (text.endsWith("ms") ? 1e3 : 1e6)],
+    F: [/(?:about )?(none|\d+(?:\.\d)?)/, (text) => Number(text) || 0],
   };
 
 type SlotsOf<Pattern> = Pattern extends `${string}<${infer Name}${infer Rest}`

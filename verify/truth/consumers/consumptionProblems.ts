@@ -54,7 +54,7 @@ function* groupProblems(
   g: Ground,
 ): Generator<string> {
   yield* countProblems(group, lanes, g);
-  const pauseUs = Math.max(0, ...lanes.map((one) => one.longestPauseUs));
+  const pauseUs = Math.max(0, ...lanes.flatMap((one) => one.pausesUs));
   if (Math.abs(pauseUs - group.longestPauseUs) > PAUSE_SLACK_US)
     yield `the longest pause is ${pauseUs} µs, not ${group.longestPauseUs}`;
   if (group.partitionCount !== lanes.length)

@@ -109,15 +109,49 @@ export class LaneGround {
       .map(([client]) => `c${client}`);
   }
 
-  get longestPauseUs(): number {
+  /** Whether a member had the partition until a time. */
+  hadJustBefore(client: number, atUs: number): boolean {
+    return this.ownersAt(atUs - 1).includes(`c${client}`);
+  }
+
+  /** The members to which a poll has returned the record. */
+  readersOf(offset: number): readonly number[] {
+    return this.#g.world.history.reads
+      .filter(
+        (one) =>
+          this.#isOwn(one) &&
+          one.firstOffset <= offset &&
+          offset < one.firstOffset + one.values.length,
+      )
+      .map(({ client }) => client);
+  }
+
+  /** The furthest offset that the group had reached at a time, since it was last reset. */
+  reachedAt(atUs: number): number {
+    const { seeks, commits } = this.#g.world.history;
+    const isBefore = (one: ProcessedRun | (typeof commits)[number]): boolean =>
+      this.#isOwn(one) && one.atUs <= atUs;
+    const reset = commits.findLast((one) => one.isReset && isBefore(one));
+    const offsets = [
+      ...seeks.filter(isBefore),
+      ...this.runs
+        .filter(isBefore)
+        .map((run) => ({ ...run, offset: run.firstOffset + run.values.length })),
+    ].filter((one) => one.atUs >= (reset?.atUs ?? 0));
+    return Math.max(reset?.offset ?? 0, ...offsets.map(({ offset }) => offset));
+  }
+
+  /** The times without a reader after the first one, including one that is still open. */
+  get pausesUs(): readonly number[] {
     const first = this.#changes.findIndex((one) => this.#isIn(one));
-    const times = first < 0 ? [] : this.#changes.slice(first).map(({ atUs }) => atUs);
-    let [longestUs, sinceUs] = [0, Infinity];
-    for (const atUs of times) {
-      longestUs = Math.max(longestUs, atUs - sinceUs);
-      sinceUs = this.ownersAt(atUs).length > 0 ? Infinity : Math.min(sinceUs, atUs);
+    const pausesUs: number[] = [];
+    let sinceUs: number | null = null;
+    for (const { atUs } of first < 0 ? [] : this.#changes.slice(first)) {
+      const isRead = this.ownersAt(atUs).length > 0;
+      if (isRead && sinceUs !== null) pausesUs.push(atUs - sinceUs);
+      sinceUs = isRead ? null : (sinceUs ?? atUs);
     }
-    return Math.max(longestUs, this.#g.world.nowUs - sinceUs);
+    return sinceUs === null ? pausesUs : [...pausesUs, this.#g.world.nowUs - sinceUs];
   }
 
   get #changes(): readonly AssignmentChange[] {
