@@ -9,8 +9,8 @@ import { record, state } from "./claim.ts";
 import type { Claim } from "./claim.ts";
 
 const SECOND_US = 1_000_000;
-/** The page judges a trend over the last six seconds, from samples that are half a second apart. */
-const TREND_US = 6 * SECOND_US;
+/** The page judges a trend over a short or a long time, from samples that are half a second apart. */
+const TRENDS_US = [3 * SECOND_US, 12 * SECOND_US];
 const SAMPLE_US = 500_000;
 
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
@@ -53,9 +53,11 @@ const repeatsAfter = (
 function ratesIn(g: Ground, lanes: readonly LaneGround[]): readonly [number, number][] {
   const { nowUs } = g.world;
   const lastUs = nowUs - (nowUs % SAMPLE_US);
-  // The last sample is taken at an event, so either of two windows may be meant.
-  return [lastUs, lastUs - SAMPLE_US].map((toUs) => {
-    const fromUs = toUs - TREND_US + SAMPLE_US;
+  // The last sample is taken at an event, so it may be the one before.
+  const windows = [lastUs, lastUs - SAMPLE_US].flatMap((toUs) =>
+    TRENDS_US.map((spanUs) => [Math.max(0, toUs - spanUs), toUs] as const),
+  );
+  return windows.map(([fromUs, toUs]) => {
     const rate = (countAt: (lane: LaneGround, atUs: number) => number): number =>
       (sum(lanes.map((one) => countAt(one, toUs) - countAt(one, fromUs))) * SECOND_US) /
       (toUs - fromUs);
@@ -177,7 +179,7 @@ export const CONSUMER_CLAIMS: readonly Claim[] = [
     (g, group, offsets, name) => wasSkipped(g, new LaneGround(g, group, name), offsets),
   ),
   record("It passed <O> of <W>, because the commit came before the work", (g, [first], name) =>
-    lanesIn(g, name).some((lane) => lane.readersOf(first!).length > 0),
+    lanesIn(g, name).some((lane) => lane.wasCommittedEarly(first!)),
   ),
   record("It passed <O> of <W>, because its position had been deleted", (g, [first], name) =>
     g.anyTime.had(ANY_NODE, "logStartMoved", (one) => nameOf(one) === name && one.to > first!),
@@ -200,7 +202,7 @@ export const CONSUMER_CLAIMS: readonly Claim[] = [
     "crashed <K> before it had processed <O> of <W>",
     (g, client, [first], name) =>
       changesOf(g, client, "crashed").length > 0 &&
-      lanesIn(g, name).some((lane) => lane.readersOf(first!).includes(client)),
+      lanesIn(g, name).some((lane) => lane.wasCommittedEarly(first!, client)),
   ),
   record("The group had already committed offset <D> at <T>", (g, offset, time) =>
     g.anyTime

@@ -114,16 +114,22 @@ export class LaneGround {
     return this.ownersAt(atUs - 1).includes(`c${client}`);
   }
 
-  /** The members to which a poll has returned the record. */
-  readersOf(offset: number): readonly number[] {
-    return this.#g.world.history.reads
-      .filter(
-        (one) =>
-          this.#isOwn(one) &&
-          one.firstOffset <= offset &&
-          offset < one.firstOffset + one.values.length,
-      )
-      .map(({ client }) => client);
+  /** Whether a member that commits before its work had the partition when the group's commit passed the record. */
+  wasCommittedEarly(offset: number, client?: number): boolean {
+    const isEarly = (id: number): boolean =>
+      (client ?? id) === id &&
+      this.#g.world.run.actions.some(
+        (one) => "commit" in one && one.commit === "before" && one.client === id,
+      );
+    // A member may crash while its commit is being replicated.
+    const ownersAround = (atUs: number): readonly string[] =>
+      [0, 200_000, 3_000_000].flatMap((earlierUs) => this.ownersAt(atUs - earlierUs));
+    return this.commits.some(
+      ([atUs, to], at) =>
+        (this.commits[at - 1]?.[1] ?? this.seeks[0]!) <= offset &&
+        offset < to &&
+        ownersAround(atUs).some((name) => isEarly(Number(name.slice(1)))),
+    );
   }
 
   /** The furthest offset that the group had reached at a time, since it was last reset. */
