@@ -33,7 +33,12 @@ export function GroupStatus({ group }: { readonly group: string }): ReactNode {
   return (
     <>
       {consumption && (
-        <svg className="board-lag" width={LINE_WIDTH} height={LINE_HEIGHT} aria-hidden="true">
+        <svg
+          className="board-lag"
+          viewBox={`0 0 ${LINE_WIDTH} ${LINE_HEIGHT}`}
+          preserveAspectRatio="none"
+          aria-hidden="true"
+        >
           <path d={lagPath(consumption, world.nowUs)} />
         </svg>
       )}

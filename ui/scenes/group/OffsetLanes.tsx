@@ -5,6 +5,7 @@ import { scaleLinear } from "d3-scale";
 import { memo } from "react";
 import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
+import { numberOf } from "../../shared/partitionName.ts";
 import { Drawing } from "../marks/Drawing.tsx";
 import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { toneClass } from "../marks/paint.ts";
@@ -195,25 +196,35 @@ interface StripProps extends TitledLane {
   readonly xOf: (atUs: number) => number;
 }
 
+/** A folded lane has its name left of the strip if there is room, and its lag where the lines have their values. */
 function Strip({ lane, nowUs, periods, isFolded, strip, fromUs, xOf }: StripProps): ReactNode {
   const { text: em } = useSceneBox();
   const { partition, similarCount } = lane;
   const bars = ownerBars(lane.owners, periods ?? [], [fromUs, nowUs]);
   const more = similarCount === 0 ? "" : ` +${similarCount}`;
-  const name = isFolded
-    ? phrase("ink", partition + more, `…${partition.slice(partition.lastIndexOf("-"))}${more}`)
-    : phrase("quiet", "owner");
-  // Without room on the left, a name goes where the lines have their values.
-  const [from, to] = xOf(0) > 3 * em ? [0.7 * em, xOf(0)] : [xOf(Infinity) + 8, strip.width];
+  const names = isFolded ? [partition + more, `…-${numberOf(partition)}${more}`] : ["owner"];
+  const lag = `lag ${countText(lane.lag)}`;
+  const [left, right, y] = [xOf(0), xOf(Infinity) + 9, strip.y + strip.height / 2];
+  const hasLeft = left > 3 * em;
+  const values = hasLeft ? [lag] : [...names.map((name) => `${name} ${lag}`), ...names];
   return (
     <g role="img" aria-label={`${partition}: ${bars.map(({ labels }) => labels[0]).join(", ")}`}>
-      <Fitted
-        phrase={name}
-        x={from}
-        y={strip.y + strip.height / 2}
-        width={to - from - 3}
-        isSmall={!isFolded}
-      />
+      {hasLeft ? (
+        <Fitted
+          phrase={phrase(isFolded ? "ink" : "quiet", ...names)}
+          {...{ x: 0.7 * em, y, width: left - 0.8 * em }}
+          isSmall={!isFolded}
+        />
+      ) : null}
+      {isFolded && strip.width - right > em ? (
+        <Fitted
+          phrase={phrase("quiet", ...values)}
+          x={right}
+          y={y}
+          width={strip.width - right}
+          isSmall
+        />
+      ) : null}
       <Bars bars={bars} area={strip} xOf={xOf} />
     </g>
   );

@@ -1,5 +1,6 @@
 import type { OffsetLaneView, OffsetMarkView, OffsetPoint, StrokeView } from "@chronik/core/view";
 import { greatest } from "d3-array";
+import type { ScaleLinear } from "d3-scale";
 import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
 import { Label } from "../marks/Label.tsx";
@@ -20,7 +21,7 @@ interface OffsetPlotProps {
   readonly nowUs: number;
   /** Includes the room for the labels at the ends of the lines. */
   readonly area: Area;
-  readonly xOf: (atUs: number) => number;
+  readonly xOf: ScaleLinear<number, number>;
   readonly yOf: (offset: number) => number;
   /** Whether the kinds of marks are named. Once in a drawing is enough. */
   readonly isExplained: boolean;
@@ -129,18 +130,23 @@ function EndLabels({ lane, nowUs, area, xOf, yOf }: OffsetPlotProps): ReactNode 
 }
 
 /** The bracket starts at the committed offset, whereas the shaded backlog starts at the processed one. */
-function Lag({ lane, nowUs, xOf, yOf }: OffsetPlotProps): ReactNode {
+function Lag({ lane, shapes, nowUs, xOf, yOf }: OffsetPlotProps): ReactNode {
   const { small } = useSceneBox();
   const written = lane.written.at(-1)?.[1] ?? 0;
   const processed = latestOf(lane.strokes)?.points.at(-1)![1] ?? written - lane.lag;
   const [x, top, bottom] = [xOf(nowUs), yOf(written), yOf(written - lane.lag)];
   if (bottom - top < small) return null;
   const backlog = Math.min(bottom, yOf(processed)) - top;
+  const [labelX, y] = [x - 5 * small, Math.round(top + 0.6 * backlog)];
+  const hasRoom =
+    backlog > 2.6 * small &&
+    lane.marks.every(({ atUs }) => xOf(atUs) < labelX) &&
+    yOf(since(shapes.written, xOf.invert(labelX))[0]?.[1] ?? written) < y - 0.5 * small;
   return (
     <>
       <path className="offsets-lag" d={`M${x} ${top}h4V${bottom}h-4`} />
-      {backlog < 2.6 * small ? null : (
-        <Label x={x - 4} y={Math.round(top + 0.6 * backlog)} anchor="end" size={small} tone="ink">
+      {!hasRoom ? null : (
+        <Label x={x - 4} y={y} anchor="end" size={small} tone="ink">
           {`lag ${countText(lane.lag)}`}
         </Label>
       )}
@@ -168,7 +174,7 @@ function HarmLabels({ lane, shapes, area, xOf, yOf, isExplained }: OffsetPlotPro
       {mark && (
         <Label
           x={xOf(mark.atUs) - 8}
-          y={Math.round(markY(mark))}
+          y={Math.round(Math.max(area.y + small, markY(mark)))}
           anchor="end"
           within={within}
           size={small}

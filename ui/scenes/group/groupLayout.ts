@@ -1,5 +1,5 @@
 import type { OffsetLaneView } from "@chronik/core/view";
-import { min } from "d3-array";
+import { extent } from "d3-array";
 import type { SceneBox } from "../sceneBox.ts";
 import type { GroupPicture } from "./groupPicture.ts";
 import { AXIS_EM, EVENTS_EM, harmOf, PLOT_FRAME_EM, STRIP_EM } from "./OffsetLanes.tsx";
@@ -60,9 +60,10 @@ export function glanceLayout({ lanes }: GroupPicture, { height, text: em }: Scen
 
 /** Only a clear difference changes the order, so that the lanes do not take turns. */
 function worstFirst(lanes: readonly TitledLane[]): readonly TitledLane[] {
-  const leastLag = min(lanes, ({ lane }) => lane.lag) ?? 0;
+  const [least = 0, most = 0] = extent(lanes, ({ lane }) => lane.lag);
+  const isSkewed = most > 3 * least + 30;
   const rank = (lane: OffsetLaneView): number =>
-    2 * harmOf(lane) + Number(lane.lag > 3 * leastLag + 30);
+    2 * harmOf(lane) + Number(isSkewed && 2 * lane.lag > most);
   return lanes.toSorted((one, other) => rank(other.lane) - rank(one.lane));
 }
 

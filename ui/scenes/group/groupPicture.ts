@@ -137,6 +137,7 @@ function groupPicture(
   const state = view?.state ?? "no coordinator";
   const lanes = (consumption?.lanes ?? [])
     .filter(({ partition }) => "group" in focus || topicOf(partition) === focus.topic)
+    .toSorted((one, other) => one.similarCount - other.similarCount)
     .map((lane) => ({ lane, nowUs, periods: world.periods?.[lane.partition] }));
   const crashedAs = (id: string, atUs: number): string | undefined =>
     changes.find(
@@ -156,7 +157,10 @@ function groupPicture(
   return {
     name,
     title: phrase("ink", `${long}: group “${name}”`, `${short}: “${name}”`, short),
-    status: state === "stable" ? pausesOf(lanes, range) : phrase("warn", state),
+    status:
+      state === "stable"
+        ? pausesOf(lanes, consumption?.partitionCount, range)
+        : phrase("warn", state),
     totals: hasRecords && consumption !== undefined ? totalsOf(consumption) : [],
     members: changes.length + members.length === 0 ? reportedMembers(view) : members,
     events: eventsOf(world, range, marks),
@@ -171,12 +175,16 @@ function markOf({ member, cause, atUs }: Pick<Change, "member" | "cause" | "atUs
 }
 
 /** The pauses can be counted only if every partition has a lane. */
-function pausesOf(lanes: readonly TitledLane[], [fromUs]: TimeRange): Phrase {
+function pausesOf(
+  lanes: readonly TitledLane[],
+  partitionCount: number | undefined,
+  [fromUs]: TimeRange,
+): Phrase {
   const count = lanes.filter(({ lane, periods = [], nowUs }) =>
     ownerBars(lane.owners, periods, [fromUs, nowUs]).some(({ look }) => look === "waiting"),
   ).length;
   const share = `${count} of ${lanes.length}`;
-  return count === 0 || lanes.some(({ lane }) => lane.similarCount > 0)
+  return count === 0 || lanes.length !== partitionCount
     ? phrase("quiet", "stable")
     : phrase("bad", `pauses in ${share} partitions`, `pauses in ${share}`);
 }

@@ -77,7 +77,8 @@ export function nineConsumers(): Run {
     atUs: 4 * SECOND_US,
     keyCount: 10_000,
   });
-  return runOf({}, [topic("orders", 100), load, ...consumers]);
+  // The simulated disks of three brokers cannot sync so many partitions at this rate.
+  return runOf({ nodeCount: 9 }, [topic("orders", 100), load, ...consumers]);
 }
 
 /** Nine brokers, 100 partitions and slow links, so that about 200 messages are in flight. */
