@@ -145,14 +145,13 @@ export function sessionWaits(scene: Scene, controller: Timekeeper): WaitView[] {
 
 /** Names the user's partitions that one of the nodes leads, or in which it holds up a record. */
 function whoWaitsFor(scene: Scene, nodes: readonly string[]): RichText {
+  const awaiting = new Set(
+    scene.pending
+      .filter(({ awaitedNodes }) => awaitedNodes.some((node) => nodes.includes(node)))
+      .map(({ partition }) => partition),
+  );
   const isHeldUp = ({ name, leader }: PartitionView): boolean =>
-    nodes.some(
-      (node) =>
-        leader === node ||
-        scene.pending.some(
-          ({ partition, awaitedNodes }) => partition === name && awaitedNodes.includes(node),
-        ),
-    );
+    awaiting.has(name) || (leader !== null && nodes.includes(leader));
   const blocked = userPartitions(scene).filter((one) => one.mode === "isr" && isHeldUp(one));
   if (blocked.length === 0) return say`The controller waits`;
   return say`${listOf(scene, blocked)} ${blocked.length === 1 ? "waits" : "wait"}`;
