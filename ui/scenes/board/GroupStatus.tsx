@@ -14,7 +14,7 @@ const LAG_TOP_MIN = 20;
 export function subjectGroup(world: WorldView | null): string | null {
   const isSubject = ({ group, lanes }: ConsumptionView): boolean =>
     world!.clients.some((one) => one.group === group && (one.tuning?.workMs ?? 0) > 0) ||
-    lanes.some(({ marks }) => marks.length > 0);
+    lanes.some(({ marks }) => marks.some(({ kind }) => kind === "poison"));
   return world?.consumption?.find(isSubject)?.group ?? null;
 }
 

@@ -120,7 +120,7 @@ export const OffsetLanes = memo(function OffsetLanes(props: OffsetLanesProps): R
                   />
                 ))}
                 {at === rows.length - 1 ? null : (
-                  <path className="offsets-divider" d={`M0 ${y + heights[at]! - 4}H${width}`} />
+                  <path className="offsets-divider" d={`M0 ${y + heights[at]! - 6}H${width}`} />
                 )}
                 <Title title={title} lane={lane} y={y + 0.85 * em} />
                 <OffsetPlot

@@ -22,7 +22,7 @@ interface GroupLayout extends LaneHeights {
 }
 
 /** In lower lines, the shapes cannot be told apart, so a lane folds to give its room to the others. */
-const PLOT_MIN_EM = 6.2;
+const PLOT_MIN_EM = 6;
 const PLOT_MAX_EM = 22;
 const STRIP_MAX_EM = 5;
 /** The width that a member with a poll prefers, and the least width of any member. */
@@ -41,7 +41,12 @@ export function groupLayout(group: GroupPicture, box: SceneBox): GroupLayout {
   }
   const spare = room - count * STRIP_EM;
   const fitting = Math.floor(spare / (PLOT_MIN_EM + PLOT_FRAME_EM - STRIP_EM));
-  const open = worstFirst(group.lanes).slice(0, Math.max(1, fitting));
+  const [worst, ...others] = worstFirst(group.lanes);
+  // The typical lane comes second, because it shows how bad the worst one is.
+  const open = [
+    worst,
+    ...others.toSorted((one, other) => other.lane.similarCount - one.lane.similarCount),
+  ].slice(0, Math.max(1, fitting));
   const plotEm = spare / Math.max(1, open.length) - (PLOT_FRAME_EM - STRIP_EM);
   return {
     head,

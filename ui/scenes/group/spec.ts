@@ -1,4 +1,4 @@
-/** Selects what the Group scene draws: a timeline of partition owners for one group, or for each group of a topic. */
+/** Selects what the Group scene draws: the offsets and owners of one group's partitions, or of each group of a topic. */
 export interface GroupSpec {
   readonly kind: "group";
   /** Draws only this group, with every topic that it reads. */
