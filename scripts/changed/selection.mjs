@@ -65,6 +65,7 @@ export const FURTHER_TESTS = [
   [["index.html", "vite.config.ts", "src/serviceWorker.ts"], specs("loading opening origin")],
   [["src/app", "src/navigation"], specs("journeys badInput")],
   [["src/playback", "src/run", "src/session"], specs("time branches frames why")],
+  [["ui/panels/clients", "ui/controls/form"], specs("consumers")],
   [["src/live"], specs("live watch")],
   [["src/lessons", "ui/screens/lesson"], specs("course exercises lessons story")],
   [["src/lessons/experiments", "ui/screens/experiment"], specs("experiments")],

@@ -184,7 +184,7 @@ export const poisonCommand = (topic: string): Command => ({
     node: null,
     topic,
     partition: 0,
-    key: "bad",
+    key: "poison",
     value: POISON_VALUE,
     acks: -1,
   }),
