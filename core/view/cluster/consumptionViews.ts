@@ -2,7 +2,7 @@ import { cached } from "../../base/maps.ts";
 import type { ConsumerProbe } from "../../clients/clientProbe.ts";
 import type { GroupHistory } from "../../world/consumption/groupHistory.ts";
 import type { Lane } from "../../world/consumption/lane.ts";
-import { Ranges } from "../../world/consumption/ranges.ts";
+import { Ranges } from "../../base/ranges.ts";
 import type { Stroke } from "../../world/consumption/strokes.ts";
 import type {
   ConsumptionView,

@@ -6,7 +6,7 @@ import type { Harm } from "./lane.ts";
 import { chooseLanes, NO_CHOICE } from "./laneChoice.ts";
 import { Line, PAIR_BYTES } from "./line.ts";
 import type { LogSummary } from "./logSummary.ts";
-import { Trend } from "./trend.ts";
+import { SAMPLE_US, Trend } from "./trend.ts";
 
 /** The maximum number of repeats, and of skips, whose causes a group keeps. */
 const HARMS_MAX = 200;
@@ -20,9 +20,7 @@ export class GroupHistory {
   /** Includes those of deleted topics, whose harm still counts. */
   readonly lanes = new Map<LogSummary, Lane>();
   readonly lagLine = new Line();
-  /** The latest samples at which the lag kept growing. */
-  readonly lagReports: LagReport[] = [];
-  /** The last sample, if it is one of those. */
+  /** Null unless the lag kept growing at the last sample. */
   risingLag: LagReport | null = null;
   /** The simulated consumers that have started and not stopped. One that crashes on a poison record starts again. */
   readonly running = new Set<number>();
@@ -35,6 +33,8 @@ export class GroupHistory {
   /** The partitions that each member reads, by its name. */
   readonly members = new Map<string, ReadonlySet<string>>();
   #firstGeneration = 0;
+  /** The latest samples at which the lag kept growing. */
+  readonly #lagReports: LagReport[] = [];
   readonly #trend = new Trend();
   readonly #harms: Record<Harm["kind"], Harm[]> = { repeat: [], skip: [] };
   /** The time at which the group first read each topic. */
@@ -77,6 +77,13 @@ export class GroupHistory {
     return harms.findLast(stands) ?? harms.at(-1);
   }
 
+  /** Undefined if the lag was not growing at that time, or if that is forgotten. */
+  risingLagAt(atUs: number): LagReport | undefined {
+    const report = this.#lagReports.findLast((one) => one.atUs <= atUs);
+    const isLatest = report === this.risingLag || atUs - (report?.atUs ?? 0) <= 2 * SAMPLE_US;
+    return isLatest ? report : undefined;
+  }
+
   hasForgotten(kind: Harm["kind"]): boolean {
     return this.#harms[kind].length >= HARMS_MAX;
   }
@@ -85,7 +92,7 @@ export class GroupHistory {
     const { repeat, skip } = this.#harms;
     let bytes =
       this.lagLine.length * PAIR_BYTES +
-      (repeat.length + skip.length + this.lagReports.length) * ITEM_BYTES;
+      (repeat.length + skip.length + this.#lagReports.length) * ITEM_BYTES;
     for (const lane of this.lanes.values()) bytes += lane.sizeBytes;
     return bytes;
   }
@@ -140,8 +147,8 @@ export class GroupHistory {
     this.lagLine.moveTo(atUs, total.lag);
     const idle = [...this.running].filter((client) => !this.members.has(`c${client}`));
     this.risingLag = lanes.length === 0 ? null : lagReport(atUs, lanes, this.#trend, idle);
-    if (this.risingLag !== null && this.lagReports.push(this.risingLag) > REPORTS_MAX)
-      this.lagReports.shift();
+    if (this.risingLag !== null && this.#lagReports.push(this.risingLag) > REPORTS_MAX)
+      this.#lagReports.shift();
     const lagging = this.risingLag?.isAlone ? this.risingLag.lane : null;
     this.choice = chooseLanes(lanes, this.choice, lagging, atUs);
   }

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { scaled } from "../../base/testScale.contract.ts";
 import { Lane } from "./lane.ts";
 import { Peaks } from "./line.ts";
 import { LogSummary } from "./logSummary.ts";
-import { Ranges } from "./ranges.ts";
+import { Ranges } from "../../base/ranges.ts";
 import { STROKES_MAX } from "./strokes.ts";
 
 const range = fc.tuple(fc.nat(40), fc.nat(40));

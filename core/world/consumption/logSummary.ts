@@ -4,8 +4,8 @@ import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import type { AppendedBatch } from "../appendedBatch.ts";
 import { Line, PAIR_BYTES, Peaks } from "./line.ts";
-import { Ranges } from "./ranges.ts";
-import type { Range } from "./ranges.ts";
+import { Ranges } from "../../base/ranges.ts";
+import type { Range } from "../../base/ranges.ts";
 
 /** No simulated log reaches this offset. */
 const OFFSETS_PER_EPOCH = 2 ** 32;
@@ -73,7 +73,8 @@ export class LogSummary {
   idsIn([from, to]: Range): Range[] {
     const found: Range[] = [];
     const { all } = this.#stored;
-    for (let at = this.#stored.search((one) => offsetOf(one[1]) > from); from < to; at++) {
+    if (from >= to) return found;
+    for (let at = this.#stored.search((one) => offsetOf(one[1]) > from); ; at++) {
       const one = all[at];
       if (one === undefined || offsetOf(one[0]) >= to) break;
       const base = one[0] - offsetOf(one[0]);

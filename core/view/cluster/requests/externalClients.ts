@@ -3,7 +3,7 @@ import type { ClusterMetadata } from "../../../metadata/index.ts";
 import type { WorldEvent } from "../../../sim/index.ts";
 import { readBatchHeader, splitBatches } from "../../../wire/index.ts";
 import type { ResponseOf } from "../../../wire/index.ts";
-import { ExternalRequests } from "../../../world/consumption/externalRequests.ts";
+import { ExternalRequests } from "../../../world/externalRequests.ts";
 import type { ExternalClientsView } from "../../model/clients.ts";
 import type { WorldSource } from "../../source.ts";
 import { ExternalProducers } from "./externalProducers.ts";

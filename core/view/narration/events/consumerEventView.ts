@@ -1,5 +1,4 @@
 import type { ConsumerEvent } from "../../../clients/consumer/consumerEvent.ts";
-import { deadLetterTopic } from "../../../clients/consumer/tuning.ts";
 import { ErrorCode, errorName } from "../../../wire/index.ts";
 import type { WorldEvent } from "../../../world/worldEvent.ts";
 import type { RichText } from "../../model/text.ts";
@@ -92,7 +91,7 @@ function poisonView(event: Of<"poisonRead">): EventDraft {
     return view(say`${c} crashed on ${record}.`, "does not catch the error");
   return event.handling === "skip"
     ? view(say`${c} skipped ${record}.`, "continues with the next record")
-    : view(say`${c} set aside ${record}.`, `sends it to ${deadLetterTopic(event.topic)}`);
+    : view(say`${c} set aside ${record}.`, "sends it to a dead-letter topic");
 }
 
 function resetView(event: Of<"positionReset">): EventDraft | null {

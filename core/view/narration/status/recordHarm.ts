@@ -1,13 +1,12 @@
 /** Reports lost and duplicated records from the facts that the clients' lines show, because no single event knows of all. */
 import type { GroupHistory } from "../../../world/consumption/groupHistory.ts";
 import type { DuplicateView, LossView } from "../../model/clients.ts";
-import type { SentenceView } from "../../model/event.ts";
 import type { RichText } from "../../model/text.ts";
 import { LOSSES_MAX } from "../../model/world.ts";
 import type { WorldView } from "../../model/world.ts";
 import { capitalize, joined, recordName, say, spelled } from "../richText.ts";
 import { consumerHarms } from "./consumerHarm.ts";
-import type { Rank } from "./importance.ts";
+import type { RecordHarm } from "./results.ts";
 import type { Step } from "./step.ts";
 
 type Scene = Pick<WorldView, "safety"> &
@@ -15,17 +14,6 @@ type Scene = Pick<WorldView, "safety"> &
     readonly raft?: Pick<WorldView["raft"], "followed">;
     readonly consumerGroups?: readonly GroupHistory[];
   };
-
-export interface RecordHarm extends Required<
-  Pick<SentenceView, "eventId" | "what" | "why" | "subject">
-> {
-  readonly atUs: number;
-  readonly rank: Extract<Rank, "disaster" | "duplicate">;
-  /** Tells the kinds of harm apart. */
-  readonly key: string;
-  /** Whether it also outranks a wait, if it is newer than the last action. */
-  readonly isFirm: boolean;
-}
 
 /** These results have no event, and so take ids that none has. */
 const [LOSS_ID, DUPLICATE_ID] = [-1, -2];

@@ -1,6 +1,6 @@
 import { groupBy } from "../../../base/maps.ts";
 import type { WorldEvent } from "../../../world/worldEvent.ts";
-import type { EventView } from "../../model/event.ts";
+import type { EventView, SentenceView } from "../../model/event.ts";
 import { say } from "../richText.ts";
 import type { Fold } from "./folds.ts";
 import { RANKS } from "./importance.ts";
@@ -16,6 +16,18 @@ export interface News extends WorldEvent {
 export interface Result extends News {
   /** Stays the same while a fold grows, and when the same thing happens again. */
   readonly key: string;
+}
+
+/** A result that comes from the ledger, and has no event. */
+export interface RecordHarm extends Required<
+  Pick<SentenceView, "eventId" | "what" | "why" | "subject">
+> {
+  readonly atUs: number;
+  readonly rank: Extract<Rank, "disaster" | "duplicate">;
+  /** Tells the kinds of harm apart. */
+  readonly key: string;
+  /** Whether it also outranks a wait, if it is newer than the last action. */
+  readonly isFirm: boolean;
 }
 
 interface Change extends Result {

@@ -17,7 +17,7 @@ import {
   entryWaiting,
   entryWithheld,
 } from "./entrySentence.ts";
-import { fallingBehind, lagGrowing } from "./consumerHarm.ts";
+import { fallingBehind, lagGrowing } from "./lagSentence.ts";
 import { campaignsAlone, withoutLeader } from "./electionSentence.ts";
 import { harmSentence, ruleBroken, takesNoWrites, userPartitions } from "./harmSentence.ts";
 import { JOINT_RULE } from "../majority.ts";

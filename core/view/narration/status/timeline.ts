@@ -29,9 +29,9 @@ export function timelineView(step: Step, scene: Scene): TimelineView | null {
       const { key } = result;
       return { id, atUs, what, tone, sentence, isGrowing, key, weight: weightOf(result) };
     });
-  const harmed = harms.map(({ atUs, rank, key, isFirm: _, ...sentence }): TimelineLineView => {
-    const [{ eventId: id, what }, weight] = [sentence, weightOf({ rank })];
-    return { id, atUs, what, tone: "bad", sentence, isGrowing: false, key, weight };
+  const harmed = harms.map(({ atUs, rank, key, eventId, what, why, subject }): TimelineLineView => {
+    const [sentence, weight] = [{ eventId, what, why, subject }, weightOf({ rank })];
+    return { id: eventId, atUs, what, tone: "bad", sentence, isGrowing: false, key, weight };
   });
   return {
     lines: [{ id: startId, ...action }, ...[...shown, ...harmed].sort((a, b) => a.atUs - b.atUs)],

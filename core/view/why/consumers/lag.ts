@@ -1,10 +1,9 @@
 import type { Action } from "../../../sim/index.ts";
 import type { GroupHistory } from "../../../world/consumption/groupHistory.ts";
 import type { LagReport } from "../../../world/consumption/lagReport.ts";
-import { SAMPLE_US } from "../../../world/consumption/trend.ts";
 import { clientName } from "../../cluster/eventContext.ts";
 import { clientNoun, joined, partitionNoun, say } from "../../narration/richText.ts";
-import { ratesText } from "../../narration/status/consumerHarm.ts";
+import { ratesText } from "../../narration/status/lagSentence.ts";
 import { deed } from "../action.ts";
 import { type Answer, answer, type Finding, opening, shown, tell } from "../answer.ts";
 import type { Past } from "../past.ts";
@@ -12,8 +11,8 @@ import { actionOn, deedOn, setsWork, withoutReader } from "./member.ts";
 
 /** Null unless the group's lag keeps growing. */
 export function explainLag(past: Past, group: GroupHistory): Answer | null {
-  const report = group.lagReports.findLast(({ atUs }) => atUs <= past.atUs);
-  if (report === undefined || report.atUs < past.atUs - 2 * SAMPLE_US) return null;
+  const report = group.risingLagAt(past.atUs);
+  if (report === undefined) return null;
   const title = `Why does the lag of group ${group.name} keep growing?`;
   const rates = tell`${ratesText(group, report)}`;
   const stuck =

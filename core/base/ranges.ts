@@ -22,7 +22,8 @@ export class Ranges {
   /** The parts of a range that are in the set. */
   within([from, to]: Range): Range[] {
     const found: Range[] = [];
-    for (let at = this.search((one) => one[1] > from); from < to; at++) {
+    if (from >= to) return found;
+    for (let at = this.search((one) => one[1] > from); ; at++) {
       const one = this.#all[at];
       if (one === undefined || one[0] >= to) break;
       found.push([Math.max(one[0], from), Math.min(one[1], to)]);

@@ -1,6 +1,6 @@
-import { OWN_CLIENT_ID } from "../../base/ids.ts";
-import type { ClientRequest, Response } from "../../wire/index.ts";
-import type { WorldEvent } from "../worldEvent.ts";
+import { OWN_CLIENT_ID } from "../base/ids.ts";
+import type { ClientRequest, Response } from "../wire/index.ts";
+import type { WorldEvent } from "./worldEvent.ts";
 
 /** An external client's request, with its response once it has one. */
 export interface ExternalRequest {
