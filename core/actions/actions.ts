@@ -28,6 +28,8 @@ import { voterActions } from "./voterActions.ts";
 import { selectorText } from "../machines/network/messageSelector.ts";
 import type { MessageSelector } from "../machines/network/messageSelector.ts";
 
+export { clientsOf, perClient } from "./programActions.ts";
+
 /** All action definitions, by kind. */
 export const ACTIONS = {
   ...nodeActions,

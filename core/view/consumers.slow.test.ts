@@ -69,7 +69,10 @@ describe("the common situations", () => {
   test.each(["consumer", "classic"])(
     "a deploy with the %s protocol: the pause has a cause",
     (protocol) => {
-      const { why, group } = visit(SITUATIONS.deploy.replaceAll("=consumer", `=${protocol}`));
+      const { why, group, headlines } = visit(
+        SITUATIONS.deploy.replaceAll("=consumer", `=${protocol}`),
+      );
+      expect(headlines.join()).not.toContain("lag");
       expect(why("group:readers")).toMatch(/^A consumer left, because you stopped c3/);
       expect(why("group:readers")).toMatch(
         /no reader for [\d.]+ s, mostly waiting for c4's next heartbeat/,
@@ -238,4 +241,14 @@ test("an acknowledgment's time includes its retries, and an idle group's view ke
   const later = viewAt(endsAtUs + 2e6);
   expect(later.consumption).toBe(view.consumption);
   expect(later.acknowledgmentTimes).toBe(view.acknowledgmentTimes);
+});
+
+test.each([
+  ["a static member that restarts", "instanceId=a", "restartClient c3"],
+  ["a member that leaves at its deadline", "maxPollIntervalMs=1000", "setWork c3 3000"],
+])("the page does not rush through the session of %s", (_, settings, action) => {
+  const steps = `${READER} ${settings}\nrun until=7s\n${action}\nrun 2s`;
+  const script = withOrders("partitionCount=1", "recordsPerSecond=2", steps);
+  const { viewAt, endsAtUs } = consumerRun(script, { checkers: false });
+  for (let atUs = 7e6; atUs < endsAtUs; atUs += 20_000) expect(viewAt(atUs).wait).toBeNull();
 });

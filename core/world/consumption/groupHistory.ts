@@ -146,7 +146,15 @@ export class GroupHistory {
     this.#trend.add(total, this.isWorkKnown);
     this.lagLine.moveTo(atUs, total.lag);
     const idle = [...this.running].filter((client) => !this.members.has(`c${client}`));
-    this.risingLag = lanes.length === 0 ? null : lagReport(atUs, lanes, this.#trend, idle);
+    const report = lanes.length === 0 ? null : lagReport(atUs, lanes, this.#trend, idle);
+    // A backlog from a single handover is a pause, and says nothing about the members' speed.
+    const isHandover =
+      this.risingLag === null &&
+      this.running.size > 0 &&
+      report?.lane.poison === null &&
+      report.lane.missedCount === 0 &&
+      report.lane.owners.isChanging(atUs);
+    this.risingLag = isHandover ? null : report;
     if (this.risingLag !== null && this.#lagReports.push(this.risingLag) > REPORTS_MAX)
       this.#lagReports.shift();
     const lagging = this.risingLag?.isAlone ? this.risingLag.lane : null;

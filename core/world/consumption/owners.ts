@@ -6,6 +6,8 @@ export interface OwnerSpan {
 }
 
 const SPANS_MAX = 64;
+/** Enough for a session timeout and the rebalance after it. */
+const HANDOVER_US = 10_000_000;
 
 /** The members that have read one partition for a group. */
 export class Owners {
@@ -25,6 +27,15 @@ export class Owners {
 
   longestPauseUs(nowUs: number): number {
     return Math.max(this.#longestPauseUs, this.pauseUs(nowUs));
+  }
+
+  /** Whether the partition is in an ordinary pause between two readers, or has just left one. */
+  isChanging(nowUs: number): boolean {
+    const [before, last] = [this.spans.at(-2), this.spans.at(-1)];
+    if (last === undefined || before === undefined) return false;
+    if (last.owner === null) return nowUs - last.fromUs < HANDOVER_US;
+    const pauseUs = before.owner === null ? last.fromUs - before.fromUs : 0;
+    return nowUs - last.fromUs < Math.min(pauseUs, HANDOVER_US);
   }
 
   set(atUs: number, owner: string | null): void {

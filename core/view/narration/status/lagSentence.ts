@@ -16,6 +16,7 @@ const LOAD_ACTIONS: readonly (Action["kind"] | undefined)[] = [
   "stopClient",
   "restartClient",
   "resetOffsets",
+  "setRetention",
 ];
 
 /** The commands that change how much a group has to read. */

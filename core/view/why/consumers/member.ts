@@ -1,5 +1,5 @@
 /** Why a member of a consumer group crashed, stopped or left. */
-import { clientsOf } from "../../../actions/programActions.ts";
+import { clientsOf, perClient } from "../../../actions/actions.ts";
 import type { ConsumerEvent } from "../../../clients/consumer/consumerEvent.ts";
 import type { AssignmentChange } from "../../../clients/history.ts";
 import type { Action, CausedEvent } from "../../../sim/index.ts";
@@ -18,13 +18,10 @@ export const because = (clause: Finding, cause: Maybe<Finding>): Finding =>
 /** A member id starts with its instance id or its client's name, and changes when the client joins again. */
 export function clientOfMember(past: Past, memberId: string): string {
   const external = past.world.ledger.consumption.externalMembers.all;
-  const action = past.last(
-    "actionTaken",
-    ({ event: { action } }) =>
-      "instanceId" in action &&
-      action.instanceId != null &&
-      memberId.startsWith(`${action.instanceId}-`),
-  )?.event.action;
+  const action = past
+    .all("actionTaken", ({ event }) => "instanceId" in event.action)
+    .flatMap(({ event }) => perClient(event.action))
+    .findLast((one) => "instanceId" in one && memberId.startsWith(`${one.instanceId}-`));
   if (action !== undefined && "client" in action) return clientName(action.client);
   return external.find((one) => one.memberId === memberId)?.name ?? memberId.split("-")[0]!;
 }

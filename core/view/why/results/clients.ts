@@ -1,4 +1,4 @@
-import { clientsOf } from "../../../actions/programActions.ts";
+import { clientsOf } from "../../../actions/actions.ts";
 import type { Action, CausedEvent, RequestRecord } from "../../../sim/index.ts";
 import { clientName } from "../../cluster/eventContext.ts";
 import { GROUP_REASONS } from "../../narration/events/groupEventView.ts";
