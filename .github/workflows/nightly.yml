@@ -77,7 +77,7 @@ jobs:
 
   oracle:
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: 85
     steps:
       - uses: actions/checkout@v7.0.1
       - uses: actions/setup-node@v7.0.0
@@ -87,6 +87,7 @@ jobs:
       # The runner's image has Go, Java 17 and Maven.
       - run: npm run conformance
       - run: npm run oracle -- --check
+      - run: npm run oracle -- --replay --target processes situations/
       - if: ${{ !cancelled() }}
         run: |
           first=$((GITHUB_RUN_NUMBER % 4000 * 1000000))

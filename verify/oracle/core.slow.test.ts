@@ -1,17 +1,25 @@
 import { describe, expect, it } from "vitest";
 import { sampled } from "../../core/base/testScale.contract.ts";
 import { Expectations, listedCases } from "./expectations.ts";
-import { appliesToRaft, loadCases, needsOneController, runOnCore } from "./suite.ts";
+import {
+  appliesToRaft,
+  loadCases,
+  needsOneController,
+  runOnCore,
+  runsApplications,
+} from "./suite.ts";
+import type { Case } from "./suite.ts";
 
 const cases = await loadCases();
 const expectations = Expectations.read(cases);
-// No other target runs the cases with one controller, so every tier runs them all here.
+// No other test runs these cases, so every tier runs them all here.
+const isOnlyHere = (each: Case) => needsOneController(each) || runsApplications(each);
 const isrCases = [
   ...sampled(
-    cases.filter((each) => !needsOneController(each)),
+    cases.filter((each) => !isOnlyHere(each)),
     5,
   ),
-  ...cases.filter(needsOneController),
+  ...cases.filter(isOnlyHere),
 ];
 
 it("lists only existing cases in the table of differences", () => {

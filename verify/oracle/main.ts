@@ -11,11 +11,13 @@ import {
   runOnCore,
   runOnTarget,
   runsAlone,
+  runsApplications,
 } from "./suite.ts";
 import type { Case, Outcomes } from "./suite.ts";
 import type { Target } from "./targets/target.ts";
 import {
   startKafka,
+  startKafkaForApplications,
   startKafkaWithOneController,
   startProcesses,
   startTestCluster,
@@ -83,9 +85,10 @@ async function record(selected: readonly Case[]): Promise<void> {
   const cases = selected.filter(({ id }) => !options.new || !stored.has(id));
   if (cases.length === 0) return;
   if (patterns.length === 0) recordDefinitions();
-  const usual = cases.filter((it) => !needsOneController(it));
+  const usual = cases.filter((it) => !needsOneController(it) && !runsApplications(it));
   await recordOn(startKafka, usual, stored);
   await recordOn(startKafkaWithOneController, cases.filter(needsOneController), stored);
+  await recordOn(startKafkaForApplications, cases.filter(runsApplications), stored);
   if (!options.check) writeOutcomes("recordings", filesOf(cases), all, stored);
   console.log(`Ran ${cases.length} cases on Kafka.`);
 }

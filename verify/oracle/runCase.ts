@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { GroupWatch } from "./applications/groupWatch.ts";
 import { Client, PATIENCE_MS } from "./client.ts";
 import type { Pending, Reply } from "./client.ts";
 import { normalize } from "./normalize.ts";
@@ -6,6 +7,7 @@ import { Placeholders } from "./placeholders.ts";
 import type { Struct } from "./protocol/codec.ts";
 import { includes, messageNamed } from "./protocol/definitions.ts";
 import type { Versions } from "./protocol/definitions.ts";
+import type { ApplicationStep } from "./steps/applications.ts";
 import { errorCodesOf, valuesOf } from "./steps/steps.ts";
 import { PREFERRED } from "./steps/admin.ts";
 import type { Fault, Normalization, Role, SendStep, Step } from "./steps/steps.ts";
@@ -50,6 +52,10 @@ interface Sent {
   readonly pending: Pending;
 }
 
+/** How long running consumers may take to meet a condition. It allows for the longest poll and a slow start of Java. */
+const PROGRESS_MS_MAX = 200_000;
+const MEMBERS_INTERVAL_MS = 250;
+
 /** The versions that each target offers, by API key. */
 const OFFERED = new WeakMap<Target, ReadonlyMap<number, Versions>>();
 
@@ -63,6 +69,7 @@ class CaseRun {
   readonly #coordinators = new Map<string, number>();
   readonly #stopped = new Map<number, Fault>();
   readonly #createdTopics = new Set<string>();
+  #watch: GroupWatch | null = null;
 
   constructor(target: Target, { prefix, isRaft = false }: RunOptions) {
     this.#target = target;
@@ -99,6 +106,10 @@ class CaseRun {
         return this.#restart();
       case "settle":
         return this.#target.settle();
+      case "command":
+      case "until":
+      case "report":
+        return this.#watchGroup(step);
       case "alone":
       case "isrOnly":
       case "oneController":
@@ -120,6 +131,7 @@ class CaseRun {
   }
 
   async cleanUp(): Promise<void> {
+    this.#watch?.close();
     await this.#restart();
     const topicNames = [...this.#createdTopics];
     if (topicNames.length > 0) {
@@ -162,13 +174,46 @@ class CaseRun {
     } else this.#record(step, sent.atMs, await sent.pending(withinMs));
   }
 
+  async #watchGroup(step: ApplicationStep): Promise<void> {
+    const { resolve } = this.#placeholders;
+    this.#watch ??= new GroupWatch(await this.#target.applications(resolve("$g"), resolve("$t")));
+    const watch = this.#watch;
+    const coordinator = await this.#brokerOf("coordinator:$g");
+    if (step.kind === "command") return watch.take(step.command);
+    const startMs = this.#target.nowMs();
+    for (;;) {
+      const isMet = step.kind === "report" || watch.reaches(step.condition);
+      const elapsedMs = this.#target.nowMs() - startMs;
+      watch.see(await this.#membersAt(coordinator), this.#target.nowMs());
+      if (isMet) break;
+      if (elapsedMs > PROGRESS_MS_MAX)
+        throw new Error(`The consumers did not meet a condition. ${watch.report([]).join("; ")}`);
+      await this.#target.sleep(MEMBERS_INTERVAL_MS);
+    }
+    if (step.kind === "report") {
+      const lines = watch.report(step.omit ?? []);
+      if (step.omit !== undefined) this.#entries.push(...lines.map((title) => ({ title })));
+    } else if (step.slowerThanMs !== undefined) {
+      this.#entries.push({ title: `continues ${this.#pace(startMs, step.slowerThanMs)}` });
+    }
+  }
+
+  /** Each of the two requests reports no members for a group of the other protocol. */
+  async #membersAt(coordinator: number): Promise<Struct[]> {
+    const classic = await this.#client.ask(coordinator, "DescribeGroups", 5, { groups: ["$g"] });
+    const query = { groupIds: ["$g"] };
+    const consumer = await this.#client.ask(coordinator, "ConsumerGroupDescribe", 1, query);
+    return [classic, consumer].flatMap(({ groups }) => groups[0].members);
+  }
+
+  #pace(startMs: number, limitMs: number): string {
+    return `${this.#target.nowMs() - startMs >= limitMs ? "after" : "within"} ${limitMs} ms`;
+  }
+
   #record(step: SendStep, sentAtMs: number, reply: Reply): void {
     const { api, version, on, as, slowerThanMs, show } = step;
     let title = `${api} v${version}${on === undefined ? "" : ` on ${on}`}`;
-    if (slowerThanMs !== undefined) {
-      const isSlower = this.#target.nowMs() - sentAtMs >= slowerThanMs;
-      title += ` (${isSlower ? "after" : "within"} ${slowerThanMs} ms)`;
-    }
+    if (slowerThanMs !== undefined) title += ` (${this.#pace(sentAtMs, slowerThanMs)})`;
     if (typeof reply === "string") return void this.#entries.push({ title: `${title} ${reply}` });
     this.#placeholders.learn(api, reply, on, as);
     for (const { name, errorCode } of api === "CreateTopics" ? reply["topics"] : []) {

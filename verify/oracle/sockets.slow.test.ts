@@ -1,13 +1,22 @@
 import { describe, expect, it } from "vitest";
 import { Expectations } from "./expectations.ts";
-import { appliesToRaft, loadCases, needsOneController, runOnTarget, runsAlone } from "./suite.ts";
+import {
+  appliesToRaft,
+  loadCases,
+  needsOneController,
+  runOnTarget,
+  runsAlone,
+  runsApplications,
+} from "./suite.ts";
 import { startProcesses, startTestCluster } from "./targets/targets.ts";
 
 /** Below the range from which the system assigns ports. */
 const FIRST_PORT = 19_410;
 const TIMEOUT_MS = 600_000;
 
-const cases = (await loadCases()).filter((each) => !needsOneController(each));
+const cases = (await loadCases()).filter(
+  (each) => !needsOneController(each) && !runsApplications(each),
+);
 const expectations = Expectations.read(cases);
 // Cases that run alone take most of the time, and core.slow.test.ts runs them in Raft mode.
 const raftCases = cases.filter((each) => appliesToRaft(each) && !runsAlone(each));

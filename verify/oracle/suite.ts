@@ -4,7 +4,7 @@ import { runCase } from "./runCase.ts";
 import { flatten } from "./steps/steps.ts";
 import type { Cases, Step } from "./steps/steps.ts";
 import { CoreTarget } from "./targets/core.ts";
-import { ONE_CONTROLLER } from "./targets/target.ts";
+import { ONE_BROKER, ONE_CONTROLLER } from "./targets/target.ts";
 import type { Shape, Target } from "./targets/target.ts";
 
 const CASES = new URL("cases/", import.meta.url);
@@ -38,7 +38,7 @@ export async function loadCases(): Promise<Case[]> {
 /** Whether a case creates topics that can have `replication.mode=raft` instead. */
 export function appliesToRaft({ steps }: Case): boolean {
   return (
-    !steps.some(({ kind }) => kind === "isrOnly") &&
+    !steps.some(({ kind }) => kind === "isrOnly" || kind === "command") &&
     steps.some((step) => step.kind === "send" && step.api === "CreateTopics" && step.quiet)
   );
 }
@@ -52,10 +52,18 @@ export function needsOneController({ steps }: Case): boolean {
   return steps.some(({ kind }) => kind === "oneController");
 }
 
+/** Such a case needs Java on every target but the core. */
+export function runsApplications({ steps }: Case): boolean {
+  return steps.some(({ kind }) => kind === "command");
+}
+
 /** Runs a case on a new simulated cluster. */
 export function runOnCore(each: Case, isRaft = false): Promise<string> {
-  const { brokers, controllers }: Partial<Shape> = needsOneController(each) ? ONE_CONTROLLER : {};
-  const target = new CoreTarget(brokers, controllers);
+  const usual = runsApplications(each) ? ONE_BROKER : {};
+  const { brokers, controllers }: Partial<Shape> = needsOneController(each)
+    ? ONE_CONTROLLER
+    : usual;
+  const target = new CoreTarget(brokers, controllers, runsApplications(each));
   return runCase(each.steps, target, { prefix: prefixOf(each.id), isRaft });
 }
 

@@ -25,7 +25,7 @@ export type ConsumerFact =
     }
   /**
    * The group has moved on without the member, and its commit has failed for good. `errorCode` is null if the consumer
-   * knew that, and sent no request.
+   * knew that, and sent no request. With KIP-848, an empty group accepts such a commit, and no automatic one is attempted.
    */
   | {
       readonly kind: "commitFailed";

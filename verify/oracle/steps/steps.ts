@@ -1,5 +1,6 @@
 /** The format of cases. README.md describes the placeholders that strings may contain. */
 import type { Struct } from "../protocol/codec.ts";
+import type { ApplicationStep } from "./applications.ts";
 
 /** The default export of a case file. */
 export type Cases = Readonly<Record<string, Steps>>;
@@ -10,6 +11,7 @@ export type Steps = Step | readonly Steps[];
 export type Step =
   | SendStep
   | ReceiveStep
+  | ApplicationStep
   | { readonly kind: "sleep"; readonly ms: number }
   | { readonly kind: "stop"; readonly broker: Role; readonly fault: Fault }
   | { readonly kind: "start"; readonly broker: number }

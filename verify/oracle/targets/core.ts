@@ -2,6 +2,8 @@ import { runOptionsOf } from "../../../core/host/cluster/clusterOptions.ts";
 import type { ClusterOptions } from "../../../core/host/cluster/clusterOptions.ts";
 import { createWorld } from "../../../core/world/world.ts";
 import type { ActionBody, World } from "../../../core/sim/index.ts";
+import type { Applications } from "../applications/applications.ts";
+import { SimulatedApplications } from "../applications/simulated.ts";
 import type { Fault } from "../steps/steps.ts";
 import type { Link, Target } from "./target.ts";
 
@@ -20,8 +22,10 @@ export class CoreTarget implements Target {
   readonly #world: World;
   /** The frames that each socket has received, followed by null once it is closed. */
   readonly #inboxes: (Uint8Array | null)[][] = [[]];
+  #applications: SimulatedApplications | null = null;
 
-  constructor(brokers = 3, controllerCount = brokers) {
+  /** Only `applications` needs events, which cost time. */
+  constructor(brokers = 3, controllerCount = brokers, hasEvents = false) {
     const ports = Array.from({ length: brokers }, (_, at) => 9_092 + at);
     const options = {
       ...runOptionsOf({ ...CLUSTER_OPTIONS, brokers }, ports),
@@ -34,6 +38,7 @@ export class CoreTarget implements Target {
       {
         keepRecent: false,
         keepHistory: false,
+        ...(hasEvents && { onEvent: (event) => this.#applications?.onEvent(event) }),
         decodeBase64: (text) => new Uint8Array(Buffer.from(text, "base64")),
         onSocketAnswer: (answer) =>
           this.#inboxes[answer.socket]!.push(answer.kind === "frame" ? answer.frame : null),
@@ -87,6 +92,10 @@ export class CoreTarget implements Target {
     this.#awaitReady();
   }
 
+  async applications(group: string, topic: string): Promise<Applications> {
+    return (this.#applications = new SimulatedApplications(this.#world, group, topic));
+  }
+
   async stop(): Promise<void> {}
 
   #act(action: ActionBody): void {
@@ -105,7 +114,10 @@ export class CoreTarget implements Target {
   #run(ms: number, isDone: () => boolean): void {
     const world = this.#world;
     const endUs = world.nowUs + Math.ceil(ms * 1_000);
-    while (!isDone() && (world.nextEventAtUs() ?? Infinity) <= endUs) world.stepTimestamp();
+    while (!isDone() && (world.nextEventAtUs() ?? Infinity) <= endUs) {
+      world.stepTimestamp();
+      this.#applications?.afterStep();
+    }
     if (!isDone()) world.runUntil(endUs);
     if (world.violation !== null) {
       throw new Error(`An invariant was violated: ${JSON.stringify(world.violation)}`);

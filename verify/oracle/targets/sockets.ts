@@ -1,6 +1,8 @@
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FrameSplitter } from "../../../core/wire/index.ts";
+import type { Applications } from "../applications/applications.ts";
+import { JavaProgram } from "../applications/java.ts";
 import { Client } from "../client.ts";
 import type { Fault } from "../steps/steps.ts";
 import { TIMEOUT_MS } from "../steps/topics.ts";
@@ -17,6 +19,7 @@ export class SocketTarget implements Target {
   readonly addresses: readonly string[];
   readonly #brokers: Brokers;
   readonly #stopped = new Set<number>();
+  #java: Promise<JavaProgram> | null = null;
   #marker = 0;
   #lastRound: Promise<void> = Promise.resolve();
   #nextRound: Promise<void> | null = null;
@@ -57,8 +60,15 @@ export class SocketTarget implements Target {
     this.#stopped.delete(broker);
   }
 
-  stop(): Promise<void> {
-    return this.#brokers.stop();
+  async applications(group: string, topic: string): Promise<Applications> {
+    this.#java ??= JavaProgram.start(this.addresses);
+    return (await this.#java).applications(group, topic);
+  }
+
+  async stop(): Promise<void> {
+    // The cases have reported a failure to start.
+    (await this.#java?.catch(() => null))?.stop();
+    await this.#brokers.stop();
   }
 
   /** All callers that arrive during a round share the next one. */

@@ -1,3 +1,4 @@
+import type { Applications } from "../applications/applications.ts";
 import type { Fault } from "../steps/steps.ts";
 
 /** A cluster's size. The first brokers are also its controllers. */
@@ -7,6 +8,7 @@ export interface Shape {
 }
 
 export const ONE_CONTROLLER: Shape = { brokers: 4, controllers: 1 };
+export const ONE_BROKER: Shape = { brokers: 1, controllers: 1 };
 
 /** A cluster that cases run against. Its brokers are numbered from 1. */
 export interface Target {
@@ -22,6 +24,8 @@ export interface Target {
   stopBroker(broker: number, fault: Fault): Promise<void>;
   /** Ends the fault that stopped the broker. */
   startBroker(broker: number, fault: Fault): Promise<void>;
+  /** The core simulates these consumers. Other targets run Kafka's, which takes Java. */
+  applications(group: string, topic: string): Promise<Applications>;
   stop(): Promise<void>;
 }
 

@@ -5,7 +5,7 @@ import { KafkaCluster } from "../kafka/kafkaCluster.ts";
 import type { KafkaOptions } from "../kafka/kafkaCluster.ts";
 import { CLUSTER_OPTIONS } from "./core.ts";
 import { SocketTarget } from "./sockets.ts";
-import { ONE_CONTROLLER } from "./target.ts";
+import { ONE_BROKER, ONE_CONTROLLER } from "./target.ts";
 import type { Target } from "./target.ts";
 
 /** Groups start, logs are cleaned and transactions time out without the default delays. */
@@ -50,6 +50,18 @@ export function startKafkaWithOneController(firstPort: number): Promise<Target> 
     "unclean.leader.election.interval.ms": 86_400_000,
   };
   return kafkaTarget({ firstPort, ...ONE_CONTROLLER, properties });
+}
+
+/** Starts a single broker, which is all that the cases with running consumers need. */
+export function startKafkaForApplications(firstPort: number): Promise<Target> {
+  const properties = {
+    ...PROPERTIES,
+    ...PROMPT_ASSIGNMENT,
+    "log.initial.task.delay.ms": 1_000,
+    "offsets.topic.num.partitions": 4,
+    "offsets.topic.replication.factor": 1,
+  };
+  return kafkaTarget({ firstPort, ...ONE_BROKER, properties });
 }
 
 /** Starts a Kafka that spends as little as possible on each of thousands of short-lived topics and groups. */
