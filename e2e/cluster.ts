@@ -25,7 +25,7 @@ export type { Period } from "./fixture/periods.ts";
 export type { GroupState } from "./fixture/groupState.ts";
 export type { ClientRecord, Consumer, Producer, Program } from "./fixture/programHandles.ts";
 export type { ConsumerOptions, ConsumerSettings, OffsetReset } from "./fixture/programOptions.ts";
-export type { ProducerLoad, ProducerOptions } from "./fixture/programOptions.ts";
+export type { ProducerLoad, ProducerOptions, RetentionChange } from "./fixture/programOptions.ts";
 export { POISON } from "./fixture/programOptions.ts";
 export type { Fault, FaultOptions } from "./fixture/requestFaults.ts";
 export type { RaftMembers, RaftMessage, RaftRead, Verdict } from "./fixture/raft.ts";

@@ -32,7 +32,11 @@ test("handles change and stop their clients, and a copied scenario reaches the s
 }) => {
   test.slow();
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
-  await cluster.open("?seed=7&paused=1");
+  await cluster.open({
+    options: { logRetentionCheckIntervalMs: 1_000 },
+    topics: { orders: { partitions: 3 } },
+  });
+  await cluster.setRetention({ topic: "orders", retentionMs: 60_000 });
   const producer = await cluster.startProducer({ topic: "orders", acks: 1 });
   const consumer = await cluster.startConsumer({ topic: "orders", commit: "after" });
   await cluster.runFor(5);
@@ -69,6 +73,7 @@ test("handles change and stop their clients, and a copied scenario reaches the s
   await cluster.runCommand("Copy as Playwright scenario");
   const copied = () => page.evaluate(() => navigator.clipboard.readText());
   await expect.poll(copied).toContain('await cluster.startProducer({ name: "c2", ');
+  expect(await copied()).toContain("await cluster.setRetention(");
   expect(await copied()).toMatch(/processedTwice: [1-9]\d*, neverProcessed: 1 /);
   const [body] = /(?<==> \{\n)[^]*(?=\}\);)/.exec(await copied())!;
   await page.goto("about:blank");
@@ -93,6 +98,7 @@ test("a wrong option or call throws its reason, and changes nothing", async ({ c
     [() => consumer.setWork(undefined as never), "work per record must be"],
     [() => cluster.producer("c2").acknowledged(), "found no producer c2"],
     [() => cluster.consumer("c9").crash(), "c9 is not running"],
+    [() => cluster.setRetention({ topic, retentionMs: 5_000 }), "Retention is disabled"],
     [() => cluster.groupState("writers"), 'There is no group "writers".'],
   ];
   for (const [call, reason] of cases) await expect(call()).rejects.toThrow(reason);

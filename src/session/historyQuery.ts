@@ -12,14 +12,14 @@ interface ClientRecord {
 /** What the Playwright fixture needs from the clients' history, and no view has. */
 export type HistoryQuery =
   | { readonly kind: "records"; readonly client: number }
-  | { readonly kind: "lastReset" };
+  | { readonly kind: "resetOffsets" | "setRetention" };
 
-/** A client's records, oldest first, or "forgotten" if some were dropped; or the state of the last offset reset. */
+/** A client's records, oldest first, or "forgotten" if some were dropped; or the state of the last operation of a kind. */
 export type HistoryAnswer = readonly ClientRecord[] | "forgotten" | "running" | "done" | "gaveUp";
 
 export function queryHistory({ history }: World, query: HistoryQuery): HistoryAnswer {
-  if (query.kind === "lastReset")
-    return history.operations.findLast(({ kind }) => kind === "resetOffsets")?.state ?? "running";
+  if (query.kind !== "records")
+    return history.operations.findLast(({ kind }) => kind === query.kind)?.state ?? "running";
   const { client } = query;
   if (history.hasForgottenRecords?.(client)) return "forgotten";
   const acknowledged = history.acknowledged

@@ -41,8 +41,9 @@ export function callOf(
       return call("produce", { topic, partition, key, value, acks: acksOf(acks) });
     }
     case "resetOffsets":
+    case "setRetention":
       // The next action may come before the response.
-      return call("resetOffsets", { ...settingsOf(action), wait: false });
+      return call(action.kind, { ...settingsOf(action), wait: false });
     case "startProducer":
       return call(action.kind, {
         name: `c${action.client}`,
