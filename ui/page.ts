@@ -142,7 +142,7 @@ export type PanelName = (typeof EMBEDDABLE_PANELS)[number];
 /** Another branch at the same time. Past its end, it continues without further actions. */
 export interface ComparisonState {
   readonly name: string;
-  /** Each branch's first own action, such as "8.000 s: You paused n2."; "" if it has none yet. */
+  /** Each branch's first own action, such as "You paused n2."; "" if it has none yet. */
   readonly changes: { readonly mine: string; readonly other: string };
   /** Whether `other` is at an earlier time, as after a violation or at the present of a live cluster. */
   readonly isAtEnd: boolean;

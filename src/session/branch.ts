@@ -77,7 +77,7 @@ export function describeOther(current: Branch, other: Branch): OtherBranch {
 }
 
 /** The time of the first action that only one of the two branches has. */
-export function divergedAtUs(one: Branch, other: Branch): number {
+function divergedAtUs(one: Branch, other: Branch): number {
   const actions = one.run.actions;
   const others = other.run.actions;
   const at = actions.findIndex((action, index) => action !== others[index]);

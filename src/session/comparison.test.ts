@@ -12,7 +12,7 @@ test("a compared branch runs past its end without growing, and is named by its o
   page.ask({ kind: "runFor", spanUs: 1_500_000 });
   page.ask({ kind: "compare", name: "A" });
   expect(page.comparison).toMatchObject({
-    changes: { mine: "", other: "2.200 s: You powered off n2." },
+    changes: { mine: "", other: "You powered off n2." },
     isAtEnd: false,
     other: { nowUs: 3_600_000 },
   });

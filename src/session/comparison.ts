@@ -58,16 +58,18 @@ function changesOf(
       (one) => one.atUs <= nowUs && sentenceOf(one) !== null,
     );
   };
-  const textOf = ([first, second]: readonly Action[]): string => {
-    if (first === undefined) return "";
-    return `${formatSeconds(first.atUs)}: ${sentenceOf(first)}${second === undefined ? "" : " (and more)"}`;
-  };
   const own = [ownOf(shown, other), ownOf(other, shown)] as const;
   const unique = own.map((actions, at) =>
     actions.filter(
       (one) => !own[1 - at]!.some((each) => isEqual({ ...each, atUs: one.atUs }, one)),
     ),
   );
-  const [mine = [], theirs = []] = unique.flat().length > 0 ? unique : own;
-  return { mine: textOf(mine), other: textOf(theirs) };
+  const isOnlyTime = unique.flat().length === 0;
+  const textOf = ([first, second]: readonly Action[]): string => {
+    if (first === undefined) return "";
+    const time = isOnlyTime ? `${formatSeconds(first.atUs)}: ` : "";
+    return `${time}${sentenceOf(first)}${second === undefined ? "" : " (and more)"}`;
+  };
+  const [mine = "", theirs = ""] = (isOnlyTime ? own : unique).map(textOf);
+  return { mine, other: theirs };
 }

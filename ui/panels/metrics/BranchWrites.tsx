@@ -1,4 +1,6 @@
 import type { ReactNode } from "react";
+import { sidesOf } from "../../scenes/group/OffsetLanes.tsx";
+import type { SceneBox } from "../../scenes/sceneBox.ts";
 import { LANE_EM, slowestIn, TIMES_EM, WritesLanes } from "../../scenes/writes/WritesLanes.tsx";
 import { rangeOf, writesPicture } from "../../scenes/writes/writesPicture.ts";
 import type { WrittenWorld } from "../../scenes/writes/writesPicture.ts";
@@ -17,8 +19,10 @@ interface WrittenBranch {
 /** The lanes of each branch, one above the other, over the same times. */
 export function BranchWrites({
   branches,
+  isAboveOffsets,
 }: {
   readonly branches: readonly WrittenBranch[];
+  readonly isAboveOffsets: boolean;
 }): ReactNode {
   const range = rangeOf(branches.map(({ world }) => world));
   const pictures = branches.map(({ world }) =>
@@ -28,14 +32,15 @@ export function BranchWrites({
   const laneEm = LANE_EM + 0.4 + (slowestUs > 0 ? TIMES_EM : 0);
   return (
     <LanesBox>
-      {({ text: em }) =>
+      {(box) =>
         branches.map(({ title, world, name }, at) =>
           pictures[at]!.lanes.length === 0 ? null : (
             <WritesLanes
               key={at}
               picture={pictures[at]!}
               title={title}
-              pitch={laneEm * em}
+              pitch={laneEm * box.text}
+              sides={isAboveOffsets ? sharedSides(box) : undefined}
               slowestUs={slowestUs}
               atUs={branches.length > 1 ? world.nowUs : undefined}
               branch={name}
@@ -45,4 +50,10 @@ export function BranchWrites({
       }
     </LanesBox>
   );
+}
+
+/** The axis of the offsets, unless it leaves no room for the names of these lanes. */
+function sharedSides(box: SceneBox): readonly [number, number] | undefined {
+  const sides = sidesOf(box, true);
+  return sides[0] > 5 * box.text ? sides : undefined;
 }

@@ -48,6 +48,7 @@ export function Comparison(): ReactNode {
             { title: `Writes in branch ${name}`, world: other, name },
             { title: `Writes in branch ${current}`, world: mine },
           ]}
+          isAboveOffsets={group !== undefined}
         />
       ) : null}
       {group === undefined ? null : (

@@ -40,7 +40,14 @@ function Metrics(): ReactNode {
 
 function Writes(): ReactNode {
   const world = useView((state) => state.world);
-  return world && <BranchWrites branches={[{ title: "Writes", world }]} />;
+  return (
+    world && (
+      <BranchWrites
+        branches={[{ title: "Writes", world }]}
+        isAboveOffsets={world.consumption !== undefined}
+      />
+    )
+  );
 }
 
 function Groups(): ReactNode {

@@ -62,7 +62,7 @@ test("lists what differs for a group, and leaves out Raft although it differs to
     rows: [
       "Processed twice | 40 (bad) | 0 (ok)",
       "Longest pause | 3.0 s (plain) | 0.0 s (ok)",
-      "Lag | 144 (plain) | 46, rising (ok)",
+      "Lag | 144 (plain) | 46, rising (warn)",
     ],
     sentence:
       "The same in both: no record lost, duplicated or skipped, no stop in writes, and 3 rebalances.",

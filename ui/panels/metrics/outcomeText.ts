@@ -94,23 +94,31 @@ const WORDS: Readonly<Record<FigureKind, Words>> = {
   },
 };
 
+type Tone = "bad" | "warn" | "ok" | "plain";
+
 /** A figure that differs, as a row of the table. */
 export interface OutcomeRow {
   readonly name: string;
-  readonly cells: readonly { readonly text: string; readonly tone: "bad" | "ok" | "plain" }[];
+  readonly cells: readonly { readonly text: string; readonly tone: Tone }[];
 }
 
 export function outcomeRows(outcome: Outcome): readonly OutcomeRow[] {
   return outcome.different.map((figure) => {
-    const { name, weight } = WORDS[figure.kind];
-    const cells = figure.values.map((value, at) => {
-      const isBetter = weight !== undefined && value.amount < figure.values[1 - at]!.amount;
-      const isHarm = weight === "harm" && value.amount > 0;
-      const tone = isHarm ? "bad" : isBetter ? "ok" : "plain";
-      return { text: valueText(figure.kind, value), tone } as const;
-    });
+    const { kind, values } = figure;
+    const { name, weight } = WORDS[kind];
+    const cells = values.map((value, at) => ({
+      text: valueText(kind, value),
+      tone: toneOf(weight, value, values[1 - at]!),
+    }));
     return { name: name + groupText(figure, outcome), cells };
   });
+}
+
+/** Less harm is still harm, so it does not get the tone of a good result. */
+function toneOf(weight: Words["weight"], { amount, trend }: Value, other: Value): Tone {
+  if (trend === "rising") return "warn";
+  if (weight === "harm") return amount === 0 ? "ok" : amount < other.amount ? "plain" : "bad";
+  return weight === "cost" && amount < other.amount ? "ok" : "plain";
 }
 
 /** For example "The same in both: no record lost or duplicated, and a lag of 12." Null if every figure differs. */

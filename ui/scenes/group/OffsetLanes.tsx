@@ -66,7 +66,8 @@ export const OffsetLanes = memo(function OffsetLanes(props: OffsetLanesProps): R
   const box = useSceneBox();
   const { width, text: em } = box;
   const { stripHeight = STRIP_EM * em } = props;
-  const xOf = scaleLinear(range, sidesOf(box, lanes)).clamp(true);
+  const hasPlot = lanes.some(({ isFolded }) => !isFolded);
+  const xOf = scaleLinear(range, sidesOf(box, hasPlot)).clamp(true);
   const shapes = lanes.map(({ lane, nowUs }) => offsetShapes(lane, [range[0], nowUs]));
   const offsets = offsetRangeOf(shapes.filter((_, at) => !lanes[at]!.isFolded));
   const heights = lanes.map(({ isFolded }) =>
@@ -155,8 +156,10 @@ export const harmOf = ({ repeatedCount, skippedCount, marks }: OffsetLaneView): 
   Number(marks.length > 0);
 
 /** The ends of the axis. Folded lanes have their names on the left, and lines their values on the right. */
-function sidesOf({ width, text: em, small }: SceneBox, lanes: readonly TitledLane[]): number[] {
-  const hasPlot = lanes.some(({ isFolded }) => !isFolded);
+export function sidesOf(
+  { width, text: em, small }: SceneBox,
+  hasPlot: boolean,
+): readonly [number, number] {
   const isWide = width > 40 * em;
   const left = isWide ? 6.4 : hasPlot ? 0.7 : 5.2;
   return [left * em, width - (hasPlot ? 8.6 * small : 0.7 * em)];

@@ -36,6 +36,8 @@ interface WritesLanesProps {
   readonly pitch: number;
   /** The top of the scale of acknowledgment times, if several pictures share it. */
   readonly slowestUs?: number;
+  /** The ends of the axis, if it must line up with another. */
+  readonly sides?: readonly [number, number] | undefined;
   /** The time of lanes that do not follow the playhead. */
   readonly atUs?: number | undefined;
   /** The branch that the lanes show, unless it is the current one. */
@@ -49,8 +51,8 @@ export const WritesLanes = memo(function WritesLanes(props: WritesLanesProps): R
   const box = useSceneBox();
   const { width, text: em } = box;
   const { range, events, lanes } = picture;
-  const left = Math.min(0.3 * width, 12 * em);
-  const xOf = scaleLinear(range, [left, width - 0.7 * em]).clamp(true);
+  const [left, right] = props.sides ?? [Math.min(0.3 * width, 12 * em), width - 0.7 * em];
+  const xOf = scaleLinear(range, [left, right]).clamp(true);
   const band = { x: 0, y: TITLE_EM * em, width };
   const lanesY = band.y + EVENTS_EM * em;
   const bottom = lanesY + lanes.length * pitch + 0.2 * em;
