@@ -1,5 +1,5 @@
 import type { Action, ActionBody } from "@chronik/core/sim";
-import type { HistoryAnswer, HistoryQuery } from "../session/historyQuery.ts";
+import type { HistoryAnswer, HistoryQuery } from "../session/queries/historyQuery.ts";
 import type { Player } from "../playback/player.ts";
 import type { Frame } from "../session/protocol.ts";
 import type { PageStore } from "../app/store.ts";

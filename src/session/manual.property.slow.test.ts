@@ -9,7 +9,7 @@ import { explain } from "@chronik/core/view";
 import { scaled } from "../../core/base/testScale.contract.ts";
 import { Branches } from "./branches.ts";
 import { createBaseWorld } from "./createWorld.ts";
-import { describeMessage } from "./describeMessage.ts";
+import { describeMessage } from "./queries/describeMessage.ts";
 import { Playhead } from "./playhead.ts";
 
 const raftGroup = "orders-0";

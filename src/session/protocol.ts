@@ -14,7 +14,7 @@ import type { Cue, CuedPosition } from "../lessons/play/cue.ts";
 import type { Attempt } from "../lessons/play/referee.ts";
 import type { RunPoint } from "../lessons/play/rehearsal.ts";
 import type { ScriptedAction } from "../share/script.ts";
-import type { HistoryAnswer, HistoryQuery } from "./historyQuery.ts";
+import type { HistoryAnswer, HistoryQuery } from "./queries/historyQuery.ts";
 import type { WorldPatch } from "./patch.ts";
 
 /** A request from the page to the session. The session responds with a frame. */

@@ -21,8 +21,8 @@ import type {
 } from "@chronik/core/view";
 import { createBaseWorld } from "./createWorld.ts";
 import type { CreateWorld } from "./createWorld.ts";
-import { queryHistory } from "./historyQuery.ts";
-import type { HistoryAnswer, HistoryQuery } from "./historyQuery.ts";
+import { queryHistory } from "./queries/historyQuery.ts";
+import type { HistoryAnswer, HistoryQuery } from "./queries/historyQuery.ts";
 import type { Picture } from "./keyframes.ts";
 import { BUDGET_BYTES, MemoryMeter } from "./memoryBudget.ts";
 import type { ActionRole, Roles } from "../share/script.ts";

@@ -1,6 +1,6 @@
 import { threeBrokers } from "@chronik/core/sim";
 import { expect, test } from "vitest";
-import { Replay } from "./replay.ts";
+import { Replay } from "../replay.ts";
 
 test("lists every record of a client, or reports that the history has dropped some", () => {
   const run = threeBrokers(7);

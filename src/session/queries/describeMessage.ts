@@ -3,8 +3,8 @@ import type { Flight, Run } from "@chronik/core/sim";
 import type { MessageView } from "@chronik/core/view";
 import { messageView } from "@chronik/core/view/inspector";
 import type { MessageFate } from "@chronik/core/view/inspector";
-import type { Replay } from "./replay.ts";
-import type { CreateWorld } from "./createWorld.ts";
+import type { Replay } from "../replay.ts";
+import type { CreateWorld } from "../createWorld.ts";
 
 /** The amount of simulated time between two checks of the wall clock. */
 const CHUNK_US = 200_000;

@@ -1,7 +1,7 @@
 import { playStory } from "@chronik/core/sim/stories";
 import { explain } from "@chronik/core/view";
 import { expect, test } from "vitest";
-import { plainText } from "../../core/base/richText.ts";
+import { plainText } from "../../../core/base/richText.ts";
 import {
   DELIVER,
   FIGURE_7,
@@ -9,13 +9,13 @@ import {
   byHand,
   emptyLogs,
   timeOut,
-} from "../../core/scenario/paperScripts.ts";
-import { scriptedRun } from "../../core/scenario/scriptedRun.ts";
-import { keyEvents } from "../../ui/controls/time/eventSearch.ts";
-import { formatScenarioFile } from "../share/story.ts";
-import { createBaseWorld } from "./createWorld.ts";
+} from "../../../core/scenario/paperScripts.ts";
+import { scriptedRun } from "../../../core/scenario/scriptedRun.ts";
+import { keyEvents } from "../../../ui/controls/time/eventSearch.ts";
+import { formatScenarioFile } from "../../share/story.ts";
+import { createBaseWorld } from "../createWorld.ts";
 import { describeMessage } from "./describeMessage.ts";
-import { Replay } from "./replay.ts";
+import { Replay } from "../replay.ts";
 
 const then = (script: string, ...lines: string[]) =>
   script + lines.map((line) => `\n${line}\nrun 200ms`).join("");
