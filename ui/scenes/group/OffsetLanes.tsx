@@ -171,7 +171,7 @@ function Title(
   const { title, lane, y } = props;
   const { width, text: em, small } = useSceneBox();
   const { partition, similarCount, lag, repeatedCount, skippedCount } = lane;
-  const names = [...(title === undefined ? [] : [partition])];
+  const names = title === undefined ? [] : [partition];
   const like = similarCount === 0 ? [] : [`and ${similarCount} like it`];
   const facts = (lagText: string): string => [...names, ...like, lagText].join(" · ");
   const harm = (twice: string, never: string): string =>

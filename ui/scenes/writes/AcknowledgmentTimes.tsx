@@ -25,7 +25,7 @@ export function AcknowledgmentTimes(props: AcknowledgmentTimesProps): ReactNode 
     Math.max(1.5, (area.height * tookUs) / Math.max(TOP_MIN_US, slowestUs));
   const columns = acknowledgments.map(
     ([atUs, tookUs]) =>
-      `M${(xOf(atUs) - 1.5).toFixed(1)} ${area.y + area.height}v${-heightOf(tookUs).toFixed(1)}`,
+      `M${(xOf(atUs) - 1.5).toFixed(1)} ${area.y + area.height}v-${heightOf(tookUs).toFixed(1)}`,
   );
   const [x, took] = [xOf(slowest[0]) - 7, spanText(slowest[1])];
   const texts = [`slowest acknowledgment ${took}`, `slowest ${took}`, took];
