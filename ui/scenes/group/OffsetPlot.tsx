@@ -120,7 +120,7 @@ function EndLabels({ lane, nowUs, area, xOf, yOf }: OffsetPlotProps): ReactNode 
   const ys = spread(
     endings.map(({ offset }) => yOf(offset)),
     1.1 * small,
-    [area.y, area.y + area.height],
+    [area.y + 3, area.y + area.height],
   );
   return endings.map(({ word, offset, tone }, at) => (
     <Label key={word} x={xOf(nowUs) + 9} y={Math.round(ys[at]!)} size={small} tone={tone} isStrong>
@@ -156,11 +156,13 @@ function Lag({ lane, shapes, nowUs, xOf, yOf }: OffsetPlotProps): ReactNode {
 
 const MARK_NAMES = { commitFailed: "commit failed", poison: "poison record" } as const;
 
-/** Names the first mark above the lines, and the first jump below them, where the plot is empty. */
+/** Names the first mark above the lines, and below them the first jump that has room on its right. */
 function HarmLabels({ lane, shapes, area, xOf, yOf, isExplained }: OffsetPlotProps): ReactNode {
   const { small } = useSceneBox();
   const mark = lane.marks.find(({ atUs }) => xOf(atUs) > area.x);
-  const jump = shapes.strokes.find(isJump);
+  const jumps = shapes.strokes.filter(isJump);
+  const xs = jumps.map(({ points }) => xOf(points[0]![0]));
+  const jump = jumps.find((_, at) => (xs[at + 1] ?? xOf(Infinity)) - xs[at]! > 9 * small);
   const within = [area.x, area.x + area.width] as const;
   if (!isExplained) return null;
   const markY = ({ atUs, offset }: OffsetMarkView): number => {

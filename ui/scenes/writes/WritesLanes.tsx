@@ -89,7 +89,7 @@ export const WritesLanes = memo(function WritesLanes(props: WritesLanesProps): R
               width: left - 1.4 * em,
               height: BAR_SHARE * pitch,
             };
-            const middle = area.y + area.height / 2;
+            const middle = area.y + area.height / 2 - (timesHeight === 0 ? 0 : 0.55 * em);
             return (
               <g key={at} role="group" aria-label={name.texts[0]}>
                 <Fitted phrase={name} x={area.x} y={middle - 0.3 * em} width={area.width} />
@@ -102,6 +102,7 @@ export const WritesLanes = memo(function WritesLanes(props: WritesLanesProps): R
                   <AcknowledgmentTimes
                     {...{ acknowledgments, slowestUs, xOf }}
                     area={{ x: left, y: area.y, width: width - left, height: timesHeight - 2 }}
+                    label={{ x: area.x, y: middle + 1.5 * em, width: area.width }}
                   />
                 )}
                 <Bars
