@@ -30,6 +30,8 @@ export interface PagePort {
   readonly runOptions: {
     readonly fields: Readonly<Record<keyof RunOptions, AnyField>>;
     readonly defaults: RunOptions;
+    /** The two sets of timeouts that a new cluster can have. */
+    readonly timeouts: Readonly<Record<"lab" | "kafka", Partial<RunOptions>>>;
     /** Returns an error message without a final period, or null if the options are valid. */
     readonly check: (options: Partial<RunOptions>) => string | null;
   };

@@ -28,6 +28,11 @@ import { voterActions } from "./voterActions.ts";
 import { selectorText } from "../machines/network/messageSelector.ts";
 import type { MessageSelector } from "../machines/network/messageSelector.ts";
 
+// The view and the page's forms read and build actions with these.
+export { POISON_VALUE, tuningOf } from "../clients/consumer/tuning.ts";
+export { RETENTION_DEFAULT_MS, RETENTION_MIN_MS, retentionConfigs } from "../clients/retention.ts";
+export { CLIENTS_MAX } from "../machines/options/runOptions.ts";
+export { appliesRetention } from "./clientActions.ts";
 export { clientsOf, perClient } from "./programActions.ts";
 
 /** All action definitions, by kind. */

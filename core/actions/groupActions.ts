@@ -1,4 +1,5 @@
 import { nullable, oneOf, text } from "../base/field.ts";
+import { formatList } from "../base/format.ts";
 import { topic } from "../broker/console/commands.ts";
 import type { GroupView, MemberView } from "../broker/groups/groupView.ts";
 import type { OffsetResetSettings } from "../clients/clientSide.ts";
@@ -89,7 +90,7 @@ const resetOffsets: ActionTable<ResetOffsetsAction> = {
       membersNamed(view, null).map(({ clientId }) => clientId),
     );
     if (members.length === 0) return mustHaveTopic(topic, world);
-    return `The offsets of group "${group}" can be reset only while it is empty, but it has ${[...new Set(members)].join(", ")}. Stop its consumers first. A crashed or static member stays until its session expires.`;
+    return `The offsets of group "${group}" can be reset only while it is empty, but it has ${formatList([...new Set(members)].sort())}. Stop its consumers first. A crashed or static member stays until its session expires.`;
   },
   take: (action, { clients }) => clients.resetOffsets(action),
   describe: ({ group, topic, to }) => ({

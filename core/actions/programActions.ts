@@ -79,7 +79,10 @@ const setLoad: ActionTable<SetLoadAction> = {
   check: (action, world) =>
     mustBeRunning(action.client, "producer", world) ??
     (loadWords(action) === "" ? "Give recordsPerSecond, hotKeyPercent or both." : null),
-  take: ({ kind: _, client, ...load }, { clients }) => clients.adjust(client, load),
+  take: (action, { clients }) => {
+    const { kind: _, client, ...load } = action;
+    clients.adjust(client, load);
+  },
   describe: (action) => ({
     did: `set c${action.client} to ${loadWords(action)}`,
     effect: `c${action.client}: ${loadWords(action)}`,

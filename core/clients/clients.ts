@@ -155,7 +155,7 @@ class Clients extends Connections implements ClientSide {
       "acks" in settings
         ? new Producer(settings, this.#nextNumbers.get(client) ?? 1, ...parts)
         : new Consumer(settings, null, ...parts);
-    program.onOver = (isPoisoned = false) => this.#ended(client, program, isPoisoned);
+    program.onOver = (isPoisoned?: boolean) => this.#ended(client, program, isPoisoned === true);
     if (!("acks" in settings)) {
       const { sessionTimeoutMs, maxPollIntervalMs } = tuningOf(settings, this.#world.options);
       this.longestMemberTimeoutMs = Math.max(

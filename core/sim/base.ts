@@ -2,4 +2,4 @@
 export { fitsBaseWorld } from "../machines/options/checkOptions.ts";
 export { BaseObserver } from "../scenario/baseObserver.ts";
 export { BaseWorld } from "../world/baseWorld.ts";
-export { pageOptions } from "../machines/options/presets.ts";
+export { KAFKA_TIMEOUTS, LAB_OPTIONS, pageOptions } from "../machines/options/presets.ts";

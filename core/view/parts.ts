@@ -10,9 +10,13 @@ export { cutViews, linkViews } from "./cluster/nodeView.ts";
 export { runMark } from "./cluster/runMark.ts";
 export { isSplitVote } from "./narration/majority.ts";
 export { mismatchText } from "./cluster/flightView.ts";
-export { appliesRetention } from "../actions/clientActions.ts";
-export { perClient } from "../actions/programActions.ts";
-export { POISON_VALUE, tuningOf } from "../clients/consumer/tuning.ts";
-export { RETENTION_DEFAULT_MS, RETENTION_MIN_MS, retentionConfigs } from "../clients/retention.ts";
-export { KAFKA_TIMEOUTS, LAB_OPTIONS, pageOptions } from "../machines/options/presets.ts";
-export { CLIENTS_MAX } from "../machines/options/runOptions.ts";
+export {
+  appliesRetention,
+  CLIENTS_MAX,
+  perClient,
+  POISON_VALUE,
+  RETENTION_DEFAULT_MS,
+  RETENTION_MIN_MS,
+  retentionConfigs,
+  tuningOf,
+} from "../actions/actions.ts";

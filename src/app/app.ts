@@ -1,5 +1,6 @@
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
-import { RUN_OPTIONS, runOptionsError } from "@chronik/core/sim/actions";
+import { changedOptions, RUN_OPTIONS, runOptionsError } from "@chronik/core/sim/actions";
+import { KAFKA_TIMEOUTS, LAB_OPTIONS, pageOptions } from "@chronik/core/sim/base";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import type { NodeRunPlayer, PagePort } from "../../ui/pageContext.ts";
 import { CHAPTERS } from "../lessons/lessons.ts";
@@ -28,6 +29,10 @@ export class App implements PagePort {
   readonly runOptions: PagePort["runOptions"] = {
     fields: RUN_OPTIONS,
     defaults: DEFAULT_RUN_OPTIONS,
+    timeouts: {
+      lab: { ...changedOptions(pageOptions(DEFAULT_RUN_OPTIONS)), ...LAB_OPTIONS },
+      kafka: KAFKA_TIMEOUTS,
+    },
     check: runOptionsError,
   };
   readonly chapters = CHAPTERS;

@@ -26,7 +26,7 @@ export function NewClusterDialog({ onClose }: { readonly onClose: () => void }):
     controllerCount: given,
     topics: initial,
   });
-  const [isKafka, setKafka] = useState(hasKafkaTimeouts({ ...runOptions.defaults, ...options }));
+  const [isKafka, setKafka] = useState(hasKafkaTimeouts(options, runOptions));
   const { nodeCount, rackCount, controllerCount = nodeCount, topics } = draft;
   const change = (part: Partial<ClusterDraft>): void => setDraft({ ...draft, ...part });
   const error = isPaper ? null : draftError(draft);
@@ -38,7 +38,7 @@ export function NewClusterDialog({ onClose }: { readonly onClose: () => void }):
       rackCount,
       ...(controllerCount < nodeCount && { controllerCount }),
     };
-    const timed = isPaper ? kept : withTimeouts(kept, runOptions.defaults, isKafka);
+    const timed = isPaper ? kept : withTimeouts(kept, runOptions, isKafka);
     dispatch({ kind: "openRun", seed, options: { ...timed, ...counts }, topics, isManual });
     onClose();
   };

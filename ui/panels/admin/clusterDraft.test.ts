@@ -1,5 +1,4 @@
 import type { RunOptions } from "@chronik/core/view";
-import { LAB_OPTIONS } from "@chronik/core/view/parts";
 import { expect, test } from "vitest";
 import type { InitialTopic } from "../../page.ts";
 import { draftError, nextTopic, withTimeouts } from "./clusterDraft.ts";
@@ -35,19 +34,16 @@ test("a cluster stays valid however many topics are added, starting with none", 
   }
 });
 
-const DEFAULTS = { clientRequestTimeoutUs: 3_500_000 } as RunOptions;
-
 test("a new cluster gets Kafka's timeouts, and can return to the Lab's without losing other options", () => {
-  const lab = withTimeouts({ tickUs: 50_000, metadataMaxAgeUs: 7 }, DEFAULTS, false);
-  expect(lab).toMatchObject({ metadataMaxAgeUs: 7, logRetentionCheckIntervalMs: 500 });
-  const kafka = withTimeouts(lab, DEFAULTS, true);
-  expect(kafka).toMatchObject({
-    groupSessionTimeoutMs: 45_000,
-    consumerMaxPollIntervalMs: 300_000,
-  });
-  expect(withTimeouts(kafka, DEFAULTS, false)).toEqual({
-    ...LAB_OPTIONS,
-    tickUs: 50_000,
-    clientDeliveryTimeoutUs: 10_500_000,
-  });
+  const timeouts = {
+    lab: { metadataMaxAgeUs: 3, logRetentionCheckIntervalMs: 5 },
+    kafka: { metadataMaxAgeUs: 300, groupSessionTimeoutMs: 45 },
+  };
+  const presets = { defaults: { metadataMaxAgeUs: 300 } as RunOptions, timeouts };
+  const own = { tickUs: 50, metadataMaxAgeUs: 7 };
+  expect(withTimeouts(own, presets, false)).toEqual({ ...timeouts.lab, ...own });
+  expect(withTimeouts(own, presets, true)).toEqual({ tickUs: 50, ...timeouts.kafka });
+  // A run stores only the options that differ from the defaults.
+  const stored = { tickUs: 50, groupSessionTimeoutMs: 45 };
+  expect(withTimeouts(stored, presets, false)).toEqual({ tickUs: 50, ...timeouts.lab });
 });

@@ -1,7 +1,7 @@
 import { fieldError } from "@chronik/core/view";
 import type { RunOptions } from "@chronik/core/view";
-import { KAFKA_TIMEOUTS, LAB_OPTIONS, pageOptions } from "@chronik/core/view/parts";
 import type { InitialTopic } from "../../page.ts";
+import type { PagePort } from "../../pageContext.ts";
 
 /** The contents of the form New cluster. */
 export interface ClusterDraft {
@@ -55,18 +55,24 @@ export function nextTopic({ nodeCount, topics }: ClusterDraft): InitialTopic {
   return { topic, partitionCount: nodeCount, replicationFactor: Math.min(3, nodeCount) };
 }
 
-export const hasKafkaTimeouts = (options: RunOptions): boolean =>
-  Object.entries(KAFKA_TIMEOUTS).every(([name, value]) => Reflect.get(options, name) === value);
+type Presets = Pick<PagePort["runOptions"], "defaults" | "timeouts">;
+
+export function hasKafkaTimeouts(options: Partial<RunOptions>, presets: Presets): boolean {
+  const all = { ...presets.defaults, ...options };
+  return Object.entries(presets.timeouts.kafka).every(
+    ([name, value]) => Reflect.get(all, name) === value,
+  );
+}
 
 /** The open run's options with Kafka's timeouts, or else with the Lab's wherever that run has not chosen its own. */
 export function withTimeouts(
   options: Partial<RunOptions>,
-  defaults: RunOptions,
+  presets: Presets,
   isKafka: boolean,
 ): Partial<RunOptions> {
-  if (isKafka) return { ...options, ...KAFKA_TIMEOUTS };
-  if (!hasKafkaTimeouts({ ...defaults, ...options })) return { ...LAB_OPTIONS, ...options };
-  const others = Object.entries(options).filter(([name]) => !(name in KAFKA_TIMEOUTS));
-  const { clientDeliveryTimeoutUs } = pageOptions(defaults);
-  return { ...Object.fromEntries(others), ...LAB_OPTIONS, clientDeliveryTimeoutUs };
+  const { lab, kafka } = presets.timeouts;
+  if (isKafka) return { ...options, ...kafka };
+  const dropped = hasKafkaTimeouts(options, presets) ? kafka : {};
+  const own = Object.entries(options).filter(([name]) => !(name in dropped));
+  return { ...lab, ...Object.fromEntries(own) };
 }

@@ -109,7 +109,7 @@ export function ConsumerFields(props: ConsumerFieldsProps): ReactNode {
                 <ChoiceSetting
                   label="group.protocol"
                   hint="Kafka: classic"
-                  choices={{ classic: "classic", consumer: "consumer (KIP-848)" }}
+                  choices={{ classic: "classic", consumer: "KIP-848" }}
                   {...field("groupProtocol")}
                 />
               ) : null}

@@ -35,12 +35,10 @@ export function GroupSettings({ group }: { readonly group: string }): ReactNode 
           ))}
         </div>
         {tab === "Consumers" ? <MemberPicker group={group} /> : null}
+        <Failures group={group} />
       </div>
       {tab === "Consumers" ? (
-        <>
-          <Failures group={group} />
-          <RunningConsumers consumers={consumers} />
-        </>
+        <RunningConsumers consumers={consumers} />
       ) : (
         <div className="settings-list">
           {tab === "Producer" ? <Producers topic={topic} /> : <Topic topic={topic} />}

@@ -7,6 +7,8 @@ import { openingText } from "../../shared/openingText.ts";
 
 /** A longer headline is set in smaller type, so that the ring keeps its size. */
 const SHORT_MAX = 44;
+/** A long word, such as an error's name, would break in the larger type. */
+const isShort = (text: string): boolean => text.length <= SHORT_MAX && !/\S{20}/.test(text);
 
 /** The latest event or the cluster's state, with its Why? button or, if there is no cause to trace, its reason. */
 export function Headline(): ReactNode {
@@ -23,7 +25,7 @@ export function Headline(): ReactNode {
   );
   if (ofMessage !== undefined) {
     return (
-      <div className={plainText(ofMessage).length <= SHORT_MAX ? "headline" : "headline long"}>
+      <div className={isShort(plainText(ofMessage)) ? "headline" : "headline long"}>
         <h1>
           <ExplainedText text={ofMessage} />
         </h1>
@@ -41,7 +43,7 @@ export function Headline(): ReactNode {
   const isTraced = subject !== undefined && !isReal;
   const isAlone = isTraced && !isViolated && !isManual;
   return (
-    <div className={isAlone && plainText(what).length <= SHORT_MAX ? "headline" : "headline long"}>
+    <div className={isAlone && isShort(plainText(what)) ? "headline" : "headline long"}>
       <h1>
         <ExplainedText text={what} />
       </h1>{" "}
