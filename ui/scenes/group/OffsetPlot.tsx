@@ -157,12 +157,13 @@ function Lag({ lane, shapes, nowUs, xOf, yOf }: OffsetPlotProps): ReactNode {
 const MARK_NAMES = { commitFailed: "commit failed", poison: "poison record" } as const;
 
 /** Names the first mark above the lines, and below them the first jump that has room on its right. */
-function HarmLabels({ lane, shapes, area, xOf, yOf, isExplained }: OffsetPlotProps): ReactNode {
+function HarmLabels(props: OffsetPlotProps): ReactNode {
+  const { lane, shapes, nowUs, area, xOf, yOf, isExplained } = props;
   const { small } = useSceneBox();
   const mark = lane.marks.find(({ atUs }) => xOf(atUs) > area.x);
   const jumps = shapes.strokes.filter(isJump);
   const xs = jumps.map(({ points }) => xOf(points[0]![0]));
-  const jump = jumps.find((_, at) => (xs[at + 1] ?? xOf(Infinity)) - xs[at]! > 9 * small);
+  const jump = jumps.find((_, at) => (xs[at + 1] ?? xOf(nowUs)) - xs[at]! > 9 * small);
   const within = [area.x, area.x + area.width] as const;
   if (!isExplained) return null;
   const markY = ({ atUs, offset }: OffsetMarkView): number => {
