@@ -16,6 +16,7 @@ export type {
 } from "../actions/externalClientActions.ts";
 export { CauseLog } from "../world/causeLog.ts";
 export { Ledger } from "../world/ledger.ts";
+export { observeGroups } from "../world/consumption/observedGroups.ts";
 export type { CausedEvent, Delivery, HistoryKind, Turn } from "../world/causeLog.ts";
 export type {
   ClientProbe,

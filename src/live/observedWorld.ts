@@ -11,10 +11,9 @@ import {
 } from "@chronik/core/metadata";
 import type { ClusterMetadata, PartitionChange, SetPartitionLeader } from "@chronik/core/metadata";
 import type { Entry } from "@chronik/core/raft";
-import { DEFAULT_RUN_OPTIONS, Ledger, NO_DISK_FAULTS } from "@chronik/core/sim";
+import { DEFAULT_RUN_OPTIONS, Ledger, NO_DISK_FAULTS, observeGroups } from "@chronik/core/sim";
 import type { ActionBody, RunOptions, WorldEvent } from "@chronik/core/sim";
 import type { BrokerSource, ProcessSource, RaftSource, WorldSource } from "@chronik/core/view";
-import { observeGroups } from "@chronik/core/world/consumption/observedGroups";
 import { BrokerClients } from "./brokerClients.ts";
 import type { ProxyEndpoint } from "./brokerProxy.ts";
 

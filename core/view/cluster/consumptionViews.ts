@@ -2,7 +2,6 @@ import { cached } from "../../base/maps.ts";
 import type { ConsumerProbe } from "../../clients/clientProbe.ts";
 import type { GroupHistory } from "../../world/consumption/groupHistory.ts";
 import type { Lane } from "../../world/consumption/lane.ts";
-import { Ranges } from "../../base/ranges.ts";
 import type { Stroke } from "../../world/consumption/strokes.ts";
 import type {
   ConsumptionView,
@@ -112,13 +111,15 @@ export function pollView({ poll, group, topic }: ConsumerProbe, ledger: Ledger):
   if (poll === undefined) return null;
   const { records, ...rest } = poll;
   const lanes = ledger.consumption.groups.get(group ?? "")?.lanes;
-  const repeats = new Ranges();
+  const repeats: [from: number, to: number][] = [];
   for (const [at, { partition, offset }] of lanes === undefined ? [] : records.entries()) {
     const log = ledger.summaryOf({ topic, partition });
     const [lane, id] = [log && lanes!.get(log), log?.idsIn([offset, offset + 1])[0]?.[0]];
     // This poll has itself processed the records that are done.
     const earlier = at < poll.doneCount ? lane?.repeated : lane?.processed;
-    if (id !== undefined && earlier?.has(id)) repeats.add([at, at + 1]);
+    if (id === undefined || !earlier?.has(id)) continue;
+    if (repeats.at(-1)?.[1] === at) repeats.at(-1)![1]++;
+    else repeats.push([at, at + 1]);
   }
-  return { ...rest, recordCount: records.length, repeats: repeats.all };
+  return { ...rest, recordCount: records.length, repeats };
 }

@@ -4,7 +4,7 @@ import { scaled } from "../../base/testScale.contract.ts";
 import { Lane } from "./lane.ts";
 import { Peaks } from "./line.ts";
 import { LogSummary } from "./logSummary.ts";
-import { Ranges } from "../../base/ranges.ts";
+import { Ranges } from "./ranges.ts";
 import { STROKES_MAX } from "./strokes.ts";
 
 const range = fc.tuple(fc.nat(40), fc.nat(40));

@@ -4,8 +4,8 @@ import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import type { AppendedBatch } from "../appendedBatch.ts";
 import { Line, PAIR_BYTES, Peaks } from "./line.ts";
-import { Ranges } from "../../base/ranges.ts";
-import type { Range } from "../../base/ranges.ts";
+import { Ranges } from "./ranges.ts";
+import type { Range } from "./ranges.ts";
 
 /** No simulated log reaches this offset. */
 const OFFSETS_PER_EPOCH = 2 ** 32;

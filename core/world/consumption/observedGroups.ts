@@ -9,7 +9,11 @@ interface PolledBroker {
   readonly groups: Iterable<GroupView>;
 }
 
-/** Continues the ledger's lines from one poll of real brokers. */
+/**
+ * Continues the ledger's lines from one poll of real brokers.
+ *
+ * @internal
+ */
 export function observeGroups(
   ledger: Ledger,
   brokers: readonly PolledBroker[],

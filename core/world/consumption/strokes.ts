@@ -1,6 +1,6 @@
 import { leastIndex, Line } from "./line.ts";
 import type { Point } from "./line.ts";
-import type { Range } from "../../base/ranges.ts";
+import type { Range } from "./ranges.ts";
 
 export type StrokeKind = "first" | "repeat" | "rewind" | "skip";
 
