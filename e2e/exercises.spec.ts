@@ -135,7 +135,11 @@ async function moveFor(page: Page, directive: string): Promise<Move> {
       return ["Consumer", `Add a ${protocol} consumer to ${option("group")}`];
     }
     case "stopClient":
-      return [`Consumer ${client}`, `Stop ${client}`];
+      return [`Consumer ${client}`, `${detail === "crash" ? "Crash" : "Stop"} ${client}`];
+    case "restartClient": {
+      const value = directive.split("=").at(-1);
+      return [`Consumer ${client}`, String.raw`Restart the group.*\b${value}\b.*`];
+    }
     case "admin":
       return [PRODUCER, "Add a partition to .*"];
     case "produce": {

@@ -20,6 +20,7 @@ export function consumerGroupFacts(
       members: view?.members.size,
       classicConsumers: consumers.filter(({ groupProtocol }) => groupProtocol !== "consumer")
         .length,
+      earlyCommitters: consumers.filter(({ tuning }) => tuning?.commit === "before").length,
       readers: consumers.filter(({ assigned }) => assigned.length > 0).length,
       owned: consumers.flatMap(({ assigned }) => assigned).length,
       revoked: revokedCount(changes),

@@ -1,5 +1,10 @@
 import type { CodeLines } from "../../ui/screens/lesson/codeLines.ts";
-import type { LessonExperiment, MenuExtra, Takeaway } from "../../ui/screens/lesson/lesson.ts";
+import type {
+  GroupRestarts,
+  LessonExperiment,
+  MenuExtra,
+  Takeaway,
+} from "../../ui/screens/lesson/lesson.ts";
 import type { SceneSpec } from "../../ui/scenes/scene.ts";
 
 /**
@@ -26,6 +31,8 @@ export interface Lesson {
   readonly exercise: Exercise;
   /** The commands that the short menus offer besides those of every lesson. */
   readonly menu?: readonly MenuExtra[];
+  /** The changes of settings that a consumer's menu offers. */
+  readonly restarts?: GroupRestarts;
   /** Follows the exercise. */
   readonly experiment?: LessonExperiment;
 }

@@ -239,6 +239,20 @@ export const CHAPTERS: readonly Chapter[] = [
         linkNumber: 24,
         load: () => import("./clients/idempotentProducer.ts"),
       },
+      {
+        name: "commit-before-or-after",
+        title: "At most once and at least once",
+        about: "A consumer crashes in the middle of its work. Are records repeated, or skipped?",
+        minutes: 7,
+        load: () => import("./clients/commitBeforeOrAfter.ts"),
+      },
+      {
+        name: "the-poll-loop",
+        title: "Lag, the poll loop and its two timeouts",
+        about: "A consumer gets slower and slower, until its group stops making progress.",
+        minutes: 8,
+        load: () => import("./clients/pollLoop.ts"),
+      },
     ],
   },
   {

@@ -47,6 +47,8 @@ const INTRODUCED: readonly (readonly [lesson: string, terms: RegExp])[] = [
     /\b(topic|offset|ISR|broker|controller|producer|consumer|high watermark|acks=|(?<!network )partition\b)/i,
   ],
   ["what-acks-all-waits-for", /min\.insync/],
+  ["commit-before-or-after", /committed offset|max\.poll\.records/i],
+  ["the-poll-loop", /session\.timeout|max\.poll\.interval/],
   ["any-leader-at-any-price", /unclean/i],
   ["where-a-follower-cuts-its-log", /leader epoch/i],
 ];

@@ -77,6 +77,8 @@ test.each([
   ["How do a replica's HW and LEO differ from the leader's?", "HW"],
   ["How do a replica's HW and LEO differ from the leader's?", "LEO"],
   ["How is the high watermark related to the last stable offset?", "HW"],
+  ["Does auto commit lose messages?", "commit-before-or-after&step=3"],
+  ["CommitFailedException", "the-poll-loop&step=4"],
   ["Why does each transaction skip an offset?", "marker"],
   ["Does an entry on two of five nodes survive the leader?", "the-election-restriction&step=3"],
   ["Will a new broker take over existing partitions?", "reassignment"],

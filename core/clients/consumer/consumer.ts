@@ -167,6 +167,7 @@ export class Consumer implements Program {
     }
     const work = new Work(poll, this.#worker);
     this.#work = work;
+    // lesson commit-before-or-after, 5 lines
     if (commit !== "before") this.#process(poll, work);
     else
       this.#offsets!.commitPoll(poll, (isCommitted) =>
@@ -207,6 +208,7 @@ export class Consumer implements Program {
       this.#isDeadlineWatched = false;
       const work = this.#work;
       if (work === null || member.state === "over") return false;
+      // lesson the-poll-loop, 2 lines
       if (this.#deadlineOf(work) > this.#host.nowUs) this.#watchDeadline();
       else this.#missDeadline(member, work);
       return true;

@@ -85,6 +85,7 @@ export function deriveLessonState(placed: PlacedLesson, progress: Progress): Les
     ...OPENING,
     scene,
     menu: lesson.menu ?? [],
+    restarts: lesson.restarts,
     question: null,
     verdict: null,
     why: null,

@@ -145,6 +145,19 @@ test.each([
       /^Why did the read on n2 return record a/,
     ],
   ],
+  [
+    "commit-before-or-after",
+    [
+      /c2.*before it had committed.*offset 10/,
+      /c2.*before it had processed offsets 16.*already committed offset 20/,
+      /had no commit for orders-0/,
+      /c2.*before it had committed.*offset 8/,
+    ],
+  ],
+  [
+    "the-poll-loop",
+    [/^Why does the lag.*200 ms/, /crashed.*session/, /poll.*CommitFailedException.*offset 10/],
+  ],
   ["the-ready-loop", [/^Why does n2's vote wait for the fsync/, /read it back from its disk/]],
 ])("%s explains what each result states", async (name, patterns) => {
   expect(await answersOf(name)).toEqual(patterns.map((one): unknown => expect.stringMatching(one)));

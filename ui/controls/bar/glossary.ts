@@ -80,7 +80,7 @@ export const GLOSSARY: readonly Definition[] = [
     word: "commit",
     pattern: "commit(?:s|ted)?",
     meaning:
-      "In Raft, a leader commits an entry from its own term, and all before it, once a majority has persisted it; in Kafka, a record is committed once the whole ISR has it, and a transaction once its coordinator has replicated that decision.",
+      "In Raft, a leader commits an entry from its own term, and all before it, once a majority has persisted it; in Kafka, a record is committed once the whole ISR has it, a transaction once its coordinator has replicated that decision, and a consumer’s offset once a broker has saved it for the group.",
   },
   {
     word: "commit index",

@@ -59,6 +59,20 @@ test("the next record gets the next letter and an unused value", () => {
   expect(send?.does).toMatchObject([{ intent: { action: { key: "d", value: "8", acks: -1 } } }]);
 });
 
+test("a consumer's menu starts with the lesson's restarts, which reach all running members", () => {
+  const member = (id: number) => ({ id, client: id, name: `c${id}`, topic: "t", group: "g" });
+  const world = {
+    clients: [2, 4].map(member),
+    clientSettings: [2, 3, 4].map(member),
+    transactions: [],
+  } as never;
+  const restarts = { "Poll less": { maxPollRecords: 5 } };
+  const page = { lesson: { ...(lesson as object), restarts } as never, selectedClient: 4 };
+  const [first] = storyCommands("client:c4", pageWith({ world, page }))!.commands;
+  const action = { kind: "restartClient", client: 2, others: [4], maxPollRecords: 5 };
+  expect(first).toMatchObject({ name: "Poll less", does: [{ intent: { action } }] });
+});
+
 test("other objects get the same menu as in the Lab", () => {
   expect(namesOf("partition:orders-0", {})).toBeUndefined();
 });

@@ -1,11 +1,13 @@
 import type { NodeView } from "@chronik/core/view";
 import { resendCommands } from "../command/clientCommands.ts";
+import { acts } from "../command/command.ts";
 import type { Command } from "../command/command.ts";
 import { objectCommands } from "../command/objectCommands.ts";
 import type { ObjectCommands } from "../command/objectCommands.ts";
 import { selects } from "../command/panelCommands.ts";
 import { possibleCommands } from "../command/realBrokers.ts";
 import type { PageState } from "../../page.ts";
+import { chosenConsumers, clientsField } from "../../panels/clients/simulatedClients.ts";
 import { isRaftLesson, lessonExtras, raftStoryCommands } from "./raftStoryCommands.ts";
 import {
   clientRecordCommands,
@@ -18,10 +20,24 @@ export function storyCommands(ref: string, state: PageState): ObjectCommands | n
   const whole = objectCommands(ref, state);
   const node = state.world?.nodes[ref.replace(/^node:/, "")];
   if (whole === null || (node === undefined && !ref.startsWith("client:"))) return null;
-  if (node === undefined && ref !== "client:c1") return whole;
+  if (node === undefined && ref !== "client:c1")
+    return { ...whole, commands: [...restartCommands(ref, state), ...whole.commands] };
   const own = node === undefined ? [] : nodeCommands(node, whole.commands, state);
   const records = possibleCommands(recordCommands(node, state), state);
   return { title: whole.title, commands: [...own, ...records] };
+}
+
+function restartCommands(ref: string, state: PageState): readonly Command[] {
+  const group = state.world?.clients.find(({ name }) => ref === `client:${name}`)?.group;
+  const consumers = group == null ? [] : chosenConsumers(group, { ...state, selectedClient: null });
+  if (consumers.length === 0) return [];
+  return Object.entries(state.lesson?.restarts ?? {}).map(([name, settings]) => ({
+    id: name,
+    name,
+    section: "settings",
+    disabledReason: null,
+    does: acts({ kind: "restartClient", ...clientsField(consumers), ...settings }),
+  }));
 }
 
 function recordCommands(node: NodeView | undefined, state: PageState): readonly Command[] {

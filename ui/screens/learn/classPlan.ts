@@ -115,6 +115,20 @@ export const CLASS_PLANS: readonly ClassPlan[] = [
       ["losing-a-zone", 11, PAIRS],
     ],
   },
+  // A browser stores the chosen plan's index, so new plans come last.
+  {
+    name: "60 min",
+    about: "Kafka for application developers: duplicates, lag and rebalances.",
+    parts: [
+      [FIRST_VISIT.name, 5, TOGETHER],
+      ["two-kinds-of-leader", 11, VOTE],
+      ["partitions-and-keys", 7, VOTE],
+      ["the-idempotent-producer", 8, VOTE],
+      ["commit-before-or-after", 9, VOTE],
+      ["the-poll-loop", 11, PAIRS],
+      ["rebalances", 9, VOTE],
+    ],
+  },
 ];
 
 export const plannedLessons = ({ parts }: ClassPlan): readonly string[] =>

@@ -1,4 +1,4 @@
-import type { Explanation } from "@chronik/core/view";
+import type { ConsumerTuning, Explanation } from "@chronik/core/view";
 import type { SceneProps } from "../../scenes/scene.ts";
 import type { CodeLines } from "./codeLines.ts";
 
@@ -68,6 +68,7 @@ export interface LessonState {
   readonly kept?: Pick<LessonState, "sentence" | "reason">;
   readonly scene: SceneProps;
   readonly menu: readonly MenuExtra[];
+  readonly restarts?: GroupRestarts | undefined;
   /** Set in the predict, watch and result phases. */
   readonly question: QuestionState | null;
   /** Set in the result phase. */
@@ -99,6 +100,9 @@ export type MenuExtra =
   | "fault:slow"
   | "sendNumbered"
   | "resend";
+
+/** Items of a consumer's menu, by their labels. Each restarts the whole group with its settings. */
+export type GroupRestarts = Readonly<Record<string, ConsumerTuning>>;
 
 export interface LessonTask {
   readonly id: string;
