@@ -121,7 +121,8 @@ describe("a situation", () => {
     expect(group().repeatedCount).toBe(0);
     while ((world().clients.at(-1)!.poll?.doneCount ?? 0) === 0) runFor(0.1);
     press("Crash c3");
-    press("Restart c3", 12);
+    // The consumer may first work through the backlog of the other two partitions.
+    press("Restart c3", 30);
     expect(group().repeatedCount).toBeGreaterThan(0);
   });
 

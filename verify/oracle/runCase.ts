@@ -7,10 +7,9 @@ import { Placeholders } from "./placeholders.ts";
 import type { Struct } from "./protocol/codec.ts";
 import { includes, messageNamed } from "./protocol/definitions.ts";
 import type { Versions } from "./protocol/definitions.ts";
-import type { ApplicationStep } from "./steps/applications.ts";
 import { errorCodesOf, valuesOf } from "./steps/steps.ts";
 import { PREFERRED } from "./steps/admin.ts";
-import type { Fault, Normalization, Role, SendStep, Step } from "./steps/steps.ts";
+import type { ApplicationStep, Fault, Normalization, Role, SendStep, Step } from "./steps/steps.ts";
 import { TIMEOUT_MS } from "./steps/topics.ts";
 import type { Target } from "./targets/target.ts";
 

@@ -57,6 +57,7 @@ function lab(groupProtocol: "classic" | "consumer", partitionCount = 1, configs?
         values.map((_, at) => firstOffset + at),
       ),
     eventsOf: (kind: string) =>
+      // oxlint-disable-next-line typescript/no-explicit-any -- The fields depend on the kind.
       events.flatMap(({ atUs, event }) => (event.kind === kind ? [{ ...event, atUs } as any] : [])),
     probe: (client: number) => world.clients.find((one) => one.client === client),
   };

@@ -3,11 +3,13 @@ import type { Struct } from "../protocol/codec.ts";
 import type { Applications, Command, Fact, Observation } from "./applications.ts";
 
 /** What has happened since the last report, and the state of the group. */
-export interface Progress {
+interface Progress {
   readonly facts: readonly Observation[];
   /** The number of partitions that each running consumer owns. */
   readonly owned: ReadonlyMap<number, number>;
 }
+
+export type Condition = (progress: Progress) => boolean;
 
 /** What a report can leave out. */
 export type Detail = Fact["kind"] | "removed";
@@ -51,7 +53,7 @@ export class GroupWatch {
   }
 
   /** Reads observations until the condition holds. Later ones are left for the next report. */
-  reaches(condition: (progress: Progress) => boolean): boolean {
+  reaches(condition: Condition): boolean {
     const observations = this.#applications.observations();
     while (!condition({ facts: this.#facts, owned: this.#owned })) {
       if (this.#readCount === observations.length) return false;

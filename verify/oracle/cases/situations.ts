@@ -1,9 +1,10 @@
 /** Seven common problems of consumers, and changes that may end them. */
 import { deadLetterTopic, POISON_VALUE } from "../../../core/clients/consumer/tuning.ts";
 import type { Settings } from "../applications/applications.ts";
+import type { Condition } from "../applications/groupWatch.ts";
 import type { Struct } from "../protocol/codec.ts";
 import { consumer, forget, owning, report, seen, tell, until } from "../steps/applications.ts";
-import type { Condition, Protocol } from "../steps/applications.ts";
+import type { Protocol } from "../steps/applications.ts";
 import { alter, ofGroup, ofTopic, SET } from "../steps/configs.ts";
 import type { Configs } from "../steps/configs.ts";
 import { committed, QUIET } from "../steps/groups.ts";

@@ -1,15 +1,8 @@
 /** The steps of cases with running consumers, which read "$t" in the group "$g". */
 import type { Command, Fact, Settings } from "../applications/applications.ts";
-import type { Progress, Detail } from "../applications/groupWatch.ts";
+import type { Condition, Detail } from "../applications/groupWatch.ts";
 import type { Step, Steps } from "./steps.ts";
 
-export type ApplicationStep =
-  | { readonly kind: "command"; readonly command: Command }
-  | { readonly kind: "until"; readonly condition: Condition; readonly slowerThanMs?: number }
-  /** Without `omit`, nothing is recorded. */
-  | { readonly kind: "report"; readonly omit?: readonly Detail[] };
-
-export type Condition = (progress: Progress) => boolean;
 export type Protocol = Settings["groupProtocol"];
 type Start = Extract<Command, { kind: "start" }>;
 

@@ -1,6 +1,7 @@
 /** The format of cases. README.md describes the placeholders that strings may contain. */
+import type { Command } from "../applications/applications.ts";
+import type { Condition, Detail } from "../applications/groupWatch.ts";
 import type { Struct } from "../protocol/codec.ts";
-import type { ApplicationStep } from "./applications.ts";
 
 /** The default export of a case file. */
 export type Cases = Readonly<Record<string, Steps>>;
@@ -16,6 +17,13 @@ export type Step =
   | { readonly kind: "stop"; readonly broker: Role; readonly fault: Fault }
   | { readonly kind: "start"; readonly broker: number }
   | { readonly kind: "restart" | "settle" | "alone" | "isrOnly" | "oneController" };
+
+/** A step of a case with running consumers. */
+export type ApplicationStep =
+  | { readonly kind: "command"; readonly command: Command }
+  | { readonly kind: "until"; readonly condition: Condition; readonly slowerThanMs?: number }
+  /** Without `omit`, nothing is recorded. */
+  | { readonly kind: "report"; readonly omit?: readonly Detail[] };
 
 /** How a broker stops: by `kill -9`, a controlled shutdown or SIGSTOP, or by `kill -9` and the loss of its disk. */
 export type Fault = "kill" | "shutDown" | "pause" | "wipe";
