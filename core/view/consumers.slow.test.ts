@@ -252,3 +252,63 @@ test.each([
   const { viewAt, endsAtUs } = consumerRun(script, { checkers: false });
   for (let atUs = 7e6; atUs < endsAtUs; atUs += 20_000) expect(viewAt(atUs).wait).toBeNull();
 });
+
+describe("the cause that decided", () => {
+  const ONE = ["partitionCount=1", "recordsPerSecond=10"] as const;
+
+  test("a repeat names the commit at which its reader started, and the member that had done the work", () => {
+    const { why } = visit(
+      withOrders(
+        ...ONE,
+        `${READER} workMs=150 commit=after
+        run until=7s
+        stopClient c3 crash
+        startConsumer c4 orders group=readers workMs=5000 commit=after
+        run until=15s
+        stopClient c4 crash
+        startConsumer c5 orders group=readers workMs=10 commit=before
+        run until=24s`,
+      ),
+    );
+    expect(why("repeats:readers")).toMatch(
+      /^You crashed c3 before .* The group had no commit for orders-0, so c5 repeated the work from offset 0.$/,
+    );
+  });
+
+  test("a member that has left repeats what its successor has done", () => {
+    const { why } = visit(
+      withOrders(
+        ...ONE,
+        `${READER} workMs=500 maxPollIntervalMs=2000 commit=after
+        run until=6s
+        startConsumer c4 orders group=readers
+        run until=14s`,
+      ),
+    );
+    expect(why("repeats:readers")).toMatch(
+      /^c3 missed its poll deadline, .* It finished its poll of orders-0, although c4 had already processed offset \d+.$/,
+    );
+  });
+
+  test("a reset is the cause in a partition that the group has never read", () => {
+    const { view } = visit(
+      withOrders(
+        ...ONE,
+        `${READER}
+        run until=7s
+        stopClient c2
+        run until=8s
+        stopClient c3
+        admin create-partitions orders 2
+        run until=9s
+        produce orders 1 key=a value=1
+        run until=10s
+        resetOffsets readers orders latest
+        run until=12s`,
+      ),
+    );
+    expect(plainText(view.sentence.why)).toBe(
+      "It passed offset 0 of orders-1, because its offsets were reset.",
+    );
+  });
+});

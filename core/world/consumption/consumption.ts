@@ -137,8 +137,7 @@ export class Consumption {
       for (const { running } of this.groups.values())
         for (const client of clientsOf(action)) running.delete(client);
     else if (action.kind === "resetOffsets")
-      for (const lane of this.groups.get(action.group)?.current ?? [])
-        if (lane.log.topic === action.topic) lane.resetAskedAtUs = action.atUs;
+      this.groups.get(action.group)?.resetAsked(action.topic, action.atUs);
   }
 
   #reported(event: ConsumerEvent, atUs: number): void {

@@ -39,6 +39,8 @@ export class GroupHistory {
   readonly #harms: Record<Harm["kind"], Harm[]> = { repeat: [], skip: [] };
   /** The time at which the group first read each topic. */
   readonly #sinceUs = new Map<string, number>();
+  /** By topic, for the partitions that the group has not read yet. */
+  readonly #resetAskedAtUs = new Map<string, number>();
 
   constructor(name: string) {
     this.name = name;
@@ -100,6 +102,7 @@ export class GroupHistory {
   laneOf(log: LogSummary, atUs: number): Lane {
     return cached(this.lanes, log, () => {
       const lane = new Lane(log, this);
+      lane.resetAskedAtUs = this.#resetAskedAtUs.get(log.topic) ?? null;
       // With "latest", a group misses the first records of a partition that is added later.
       if (log.createdAtUs > cached(this.#sinceUs, log.topic, () => atUs)) lane.owesAll();
       for (const [member, keys] of this.members)
@@ -119,8 +122,14 @@ export class GroupHistory {
     for (const log of logs) {
       const lane = this.laneOf(log, atUs);
       lane.resetAskedAtUs = null;
+      this.#resetAskedAtUs.delete(log.topic);
       if (!before?.has(log.key) || lane.owners.current === null) lane.owners.set(atUs, member);
     }
+  }
+
+  resetAsked(topic: string, atUs: number): void {
+    this.#resetAskedAtUs.set(topic, atUs);
+    for (const lane of this.current) if (lane.log.topic === topic) lane.resetAskedAtUs = atUs;
   }
 
   harmed(harm: Harm): void {

@@ -7,6 +7,8 @@ export interface LagReport {
   /** The lane with the largest backlog, and its reader. */
   readonly lane: Lane;
   readonly owner: string | null;
+  /** The records per second that are written to all partitions of that reader. */
+  readonly ownerRate: number;
   readonly lastLoss: Lane["lastLoss"];
   /** Whether it gets more records than any other lane. */
   readonly isHottest: boolean;
@@ -41,5 +43,7 @@ export function lagReport(
   if (!isAlone && !total.isRising) return null;
   const { rates } = isAlone ? lane.trend : total;
   const isHottest = others.every(({ trend }) => trend.rates.written < lane.trend.rates.written);
-  return { atUs, lane, owner, lastLoss: lane.lastLoss, isHottest, isAlone, rates, idle };
+  const owned = lanes.filter(({ owners }) => owners.current === owner);
+  const ownerRate = owned.reduce((sum, { trend }) => sum + trend.rates.written, 0);
+  return { atUs, lane, owner, ownerRate, lastLoss: lane.lastLoss, isHottest, isAlone, rates, idle };
 }

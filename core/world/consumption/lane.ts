@@ -36,8 +36,10 @@ export interface Harm {
   readonly offsets: Range;
   /** The member that repeated the record; 0 for a skip. */
   readonly client: number;
-  /** The group's last commit at that time. */
+  /** For a repeat, the commit at which that member started. For a skip, the last commit. */
   readonly commit: Point | undefined;
+  /** Set if the member had lost the partition, and repeated the work of this successor. */
+  readonly successor?: number;
   readonly cause: Upset | null;
 }
 
@@ -47,8 +49,14 @@ export interface Mark {
   readonly offset: number;
 }
 
-/** A member that may still process records of the partition. */
+/** One member's turn at the partition. */
 interface Reader {
+  readonly client: number;
+  /** The offset at which it started, and the group's last commit at that time. */
+  readonly from: number;
+  readonly commit: Point | undefined;
+  /** The first event that took the partition from it. */
+  upset: Upset | null;
   /** The offset after its last finished record. */
   next: number;
   /** A reset of its position, which takes effect once it has finished its poll. */
@@ -62,6 +70,7 @@ interface LaneGroup {
 }
 
 const MARKS_MAX = 32;
+const TURNS_MAX = 16;
 const LANE_BYTES = 3_000;
 
 /** What one group has done with one partition. The sets hold record ids. */
@@ -88,7 +97,11 @@ export class Lane {
   /** The change with which a reader last lost the partition. */
   lastLoss: AssignmentChange | null = null;
   readonly #group: LaneGroup;
+  /** The members that may still process records. */
   readonly #readers = new Map<number, Reader>();
+  /** The latest turns in which a member has processed records, in the order of their first record. */
+  #turns: readonly Reader[] = [];
+  #lastReset: Upset | null = null;
   /** The offset at which the group started. */
   #origin: number | null = null;
   /** The last commit or seek, which is where a new reader would start. */
@@ -96,6 +109,7 @@ export class Lane {
   /** Each record between the origin and this offset is either processed or skipped. */
   #passed: number | null = null;
   #furthest = 0;
+  /** The cause of the next skip. */
   #upset: Upset | null = null;
 
   constructor(log: LogSummary, group: LaneGroup) {
@@ -157,7 +171,7 @@ export class Lane {
 
   commit(atUs: number, offset: number): void {
     if (this.resetAskedAtUs !== null) {
-      this.#upset = { kind: "reset", client: 0, atUs: this.resetAskedAtUs };
+      this.#upset = this.#lastReset = { kind: "reset", client: 0, atUs: this.resetAskedAtUs };
       this.resetAskedAtUs = null;
       this.#furthest = offset;
     }
@@ -173,9 +187,17 @@ export class Lane {
       // A reset forward is reported next, with the end of the member's poll.
       known.next = Math.min(known.next, offset);
     } else {
-      for (const [other, { hasLeft }] of this.#readers)
-        if (other !== client && !hasLeft) this.#upset = { kind: "expired", client: other, atUs };
-      this.#readers.set(client, { next: offset, jump: null, hasLeft: false });
+      for (const other of this.#readers.values())
+        if (other.client !== client && !other.hasLeft)
+          this.#upset = other.upset ??= { kind: "expired", client: other.client, atUs };
+      // Another member's commit may have landed while the response was on its way.
+      const commit = this.commits.points.findLast((one) => one[1] === offset);
+      const start = {
+        from: offset,
+        next: offset,
+        commit: cause === "committed" ? (commit ?? this.commits.last) : undefined,
+      };
+      this.#readers.set(client, { client, ...start, upset: null, jump: null, hasLeft: false });
       if (cause !== "committed" && this.#passed !== null && offset > this.#passed)
         this.#upset = {
           kind: offset === this.log.startOffset ? "deleted" : "noOffset",
@@ -203,15 +225,15 @@ export class Lane {
     const { client, cause, atUs } = change;
     const reader = this.#readers.get(client);
     if (reader === undefined || cause === "started") return;
+    const upset = { kind: cause, client, atUs };
+    reader.upset ??= upset;
     // Its rejoining is only the sequel to a missed deadline or an expired session.
     const isSequel = cause !== "crashed" && (reader.hasLeft || this.#readers.size > 1);
     if (!isSequel) {
       this.lastLoss = change;
-      const upset = { kind: cause, client, atUs };
-      if (cause === "left" || reader.next !== this.committed) this.#upset = upset;
-      // An earlier upset still has repeats to come. A crash may still have a commit in flight.
-      else if (offsetOf(this.processed.all.at(-1)?.[1] ?? 0) <= reader.next)
-        this.#upset = cause === "crashed" ? upset : null;
+      // A crash may still have a commit in flight.
+      const isClean = cause !== "left" && cause !== "crashed" && reader.next === this.committed;
+      this.#upset = isClean ? null : upset;
     }
     if (cause === "left") {
       reader.hasLeft = true;
@@ -248,6 +270,7 @@ export class Lane {
   }
 
   #work({ client, fromOffset, startedAtUs, atUs }: ProcessedRun, ids: Range): void {
+    const reader = this.#readers.get(client);
     const known = this.processed.within(ids);
     const pieces = [...known, ...this.processed.outside(ids)].sort((a, b) => a[0] - b[0]);
     let from = fromOffset;
@@ -259,10 +282,35 @@ export class Lane {
       if (kind === "first") continue;
       this.hasThird ||= this.repeated.within(piece).length > 0;
       this.repeated.add(piece);
-      if (isNew) this.#harm(kind, atUs, offsets, client, this.#upset);
+      if (isNew)
+        this.#group.harmed({
+          kind,
+          log: this.log,
+          atUs,
+          offsets,
+          client,
+          ...this.#repeatCause(reader, offsets[0]),
+        });
     }
+    if (reader !== undefined && !this.#turns.includes(reader))
+      this.#turns = [...this.#turns, reader].slice(-TURNS_MAX);
     this.processed.add(ids);
     this.skipped.delete(ids);
+  }
+
+  /** Blames the end of the last turn that had passed the offset, unless a reset came later. */
+  #repeatCause(
+    reader: Reader | undefined,
+    offset: number,
+  ): Pick<Harm, "commit" | "cause" | "successor"> {
+    const earlier = this.#turns.findLast(
+      (one) => one !== reader && one.from <= offset && offset < one.next,
+    );
+    const [commit, lost, reset] = [reader?.commit, reader?.upset, this.#lastReset];
+    if (lost && earlier && (earlier.upset?.atUs ?? Infinity) > lost.atUs)
+      return { commit, cause: lost, successor: earlier.client };
+    const upset = earlier?.upset ?? null;
+    return { commit, cause: reset !== null && reset.atUs > (upset?.atUs ?? 0) ? reset : upset };
   }
 
   #advance(reader: Reader, next: number, atUs: number): void {
@@ -295,24 +343,7 @@ export class Lane {
     for (const ids of missed) this.skipped.add(ids);
     const offsets: Range = [offsetOf(missed[0]![0]), offsetOf(missed.at(-1)![1])];
     this.strokes.skipped(atUs, offsets);
-    this.#harm("skip", atUs, offsets, 0, cause);
-  }
-
-  #harm(
-    kind: Harm["kind"],
-    atUs: number,
-    offsets: Range,
-    client: number,
-    cause: Upset | null,
-  ): void {
-    this.#group.harmed({
-      kind,
-      log: this.log,
-      atUs,
-      offsets,
-      client,
-      commit: this.commits.last,
-      cause,
-    });
+    const commit = this.commits.last;
+    this.#group.harmed({ kind: "skip", log: this.log, atUs, offsets, client: 0, commit, cause });
   }
 }

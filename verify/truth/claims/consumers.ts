@@ -108,7 +108,7 @@ export const CONSUMER_CLAIMS: readonly Claim[] = [
     "The last commit of <W> was offset <D> at <T>, so <K> repeated the work from offset <D>",
     (g, name, committed, time, client, offset) =>
       lanesIn(g, name).some(
-        ({ commits, processings }) =>
+        ({ commits, processings, seeks }) =>
           committed <= offset &&
           processings.some(({ isRepeat, run, ...one }) => {
             const before = commits.filter(([atUs]) => atUs <= run.atUs);
@@ -118,7 +118,7 @@ export const CONSUMER_CLAIMS: readonly Claim[] = [
               isRepeat &&
               run.client === client &&
               one.offset === offset &&
-              before.at(-1)?.[1] === committed &&
+              seeks.includes(committed) &&
               before.some(isNamed)
             );
           }),
@@ -127,13 +127,13 @@ export const CONSUMER_CLAIMS: readonly Claim[] = [
   record(
     "The group had no commit for <W>, so <K> repeated the work from offset <D>",
     (g, name, client, offset) =>
-      lanesIn(g, name).some(({ commits, processings }) =>
-        processings.some(
+      lanesIn(g, name).some((lane) =>
+        lane.processings.some(
           (one) =>
             one.isRepeat &&
             one.run.client === client &&
             one.offset === offset &&
-            commits.every(([atUs]) => atUs >= one.run.atUs),
+            lane.commits.every(([atUs]) => atUs >= lane.startOf(one.run)),
         ),
       ),
   ),
@@ -160,6 +160,18 @@ export const CONSUMER_CLAIMS: readonly Claim[] = [
           .filter((one) => one.offset === offset)
           .map(({ run }) => run.client);
         return clients.includes(earlier) && clients.indexOf(earlier) < clients.lastIndexOf(reader);
+      }),
+  ),
+  record(
+    "again\\?.*<K> (?:missed|lost) .* It finished its poll of <W>, although <K> had already processed offset <D>",
+    (g, stale, name, successor, offset) =>
+      lanesIn(g, name).some(({ processings }) => {
+        const clients = processings
+          .filter((one) => one.offset === offset)
+          .map(({ run }) => run.client);
+        return (
+          clients.includes(successor) && clients.indexOf(successor) < clients.lastIndexOf(stale)
+        );
       }),
   ),
   record("Its offsets were reset to records that it had processed", (g) =>

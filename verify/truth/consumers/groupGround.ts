@@ -1,7 +1,7 @@
 /** What a group has done, recounted record by record from the clients' own history, and never from the ledger. */
 import { groupBy } from "../../../core/base/maps.ts";
 import type { ConsumerProbe } from "../../../core/clients/clientProbe.ts";
-import type { AssignmentChange, ProcessedRun } from "../../../core/clients/history.ts";
+import type { AssignmentChange, ProcessedRun, Seek } from "../../../core/clients/history.ts";
 import { ANY_NODE, nameOf } from "../ground.ts";
 import type { EventOf, Ground } from "../ground.ts";
 
@@ -56,6 +56,13 @@ export class LaneGround {
 
   get seeks(): readonly number[] {
     return this.#g.world.history.seeks.filter(this.#isOwn).map(({ offset }) => offset);
+  }
+
+  /** When the member that made a run last found its position. */
+  startOf({ client, atUs }: ProcessedRun): number {
+    const { seeks } = this.#g.world.history;
+    return seeks.findLast((one) => this.#isOwn(one) && one.client === client && one.atUs <= atUs)!
+      .atUs;
   }
 
   /** The high watermark at a time. */
@@ -135,7 +142,7 @@ export class LaneGround {
   /** The furthest offset that the group had reached at a time, since it was last reset. */
   reachedAt(atUs: number): number {
     const { seeks, commits } = this.#g.world.history;
-    const isBefore = (one: ProcessedRun | (typeof commits)[number]): boolean =>
+    const isBefore = (one: Omit<Seek, "cause" | "askedAtUs" | "offset">): boolean =>
       this.#isOwn(one) && one.atUs <= atUs;
     const reset = commits.findLast((one) => one.isReset && isBefore(one));
     const offsets = [

@@ -48,7 +48,7 @@ function skipped(group: GroupHistory): RecordHarm | null {
     rank: "disaster",
     isFirm: true,
     what: say`Group ${group.name} never processed ${count(skippedCount, "record", "records")}.`,
-    why: say`It passed ${offsetRange(harm.offsets[0], harm.offsets[1] - 1)} of ${partitionNoun(harm.log)}${SKIP_REASONS[harm.cause?.kind ?? "stopped"] ?? ", because the commit came before the work"}.`,
+    why: say`It passed ${offsetRange(harm.offsets[0], harm.offsets[1] - 1)} of ${partitionNoun(harm.log)}${harm.cause === null ? "" : (SKIP_REASONS[harm.cause.kind] ?? ", because the commit came before the work")}.`,
     subject: subjectOf("skips", group),
   };
 }
@@ -86,6 +86,8 @@ function repeated(group: GroupHistory): RecordHarm | null {
     why:
       harm.cause?.kind === "reset"
         ? say`Its offsets were reset to records that it had processed.`
-        : say`A partition's next reader starts at the last commit, and repeats the work that came after it.`,
+        : harm.successor !== undefined
+          ? say`A member that has lost a partition still finishes its poll, while the next reader starts at the last commit.`
+          : say`A partition's next reader starts at the last commit, and repeats the work that came after it.`,
   };
 }

@@ -39,12 +39,15 @@ export function explainHarm(past: Past, group: GroupHistory, kind: Harm["kind"])
 function repeatReasons(past: Past, group: string, harm: Harm): Reasons {
   const { cause, commit, offsets, log, atUs } = harm;
   const [reader, partition] = [clientNoun(harm.client), partitionNoun(log)];
-  const resumed = shown(
-    commit === undefined
-      ? tell`The group had no commit for ${partition}, so ${reader} repeated the work from offset ${offsets[0]}`
-      : tell`The last commit of ${partition} was offset ${commit[1]} at ${seconds(commit[0])}, so ${reader} repeated the work from offset ${offsets[0]}`,
-    handoverStep(past, group, harm),
-  );
+  const resumed =
+    harm.successor !== undefined
+      ? tell`It finished its poll of ${partition}, although ${clientNoun(harm.successor)} had already processed offset ${offsets[0]}`
+      : shown(
+          commit === undefined
+            ? tell`The group had no commit for ${partition}, so ${reader} repeated the work from offset ${offsets[0]}`
+            : tell`The last commit of ${partition} was offset ${commit[1]} at ${seconds(commit[0])}, so ${reader} repeated the work from offset ${offsets[0]}`,
+          handoverStep(past, group, harm),
+        );
   if (cause === null) return [resumed];
   const c = clientNoun(cause.client);
   const failed = past.first(

@@ -60,11 +60,17 @@ function idleText({ idle }: LagReport, before: string): Finding {
   return tell`${before}${who} ${idle.length === 1 ? "is" : "are"} idle`;
 }
 
-/** The limit on the rate of the partition with the largest backlog. Null for a real program. */
+/** Less work than this cannot be what holds a member back, even with its commits. */
+const BUSY_MS_PER_SECOND = 800;
+
+/** The work that limits the reader of the partition with the largest backlog. Null if it does not, or is unknown. */
 function limitOf(past: Past, report: LagReport): Finding | null {
   const client = Number(/^c(\d+)$/.exec(report.owner ?? "")?.[1]);
   const action = actionOn(past, client, past.atUs, setsWork)?.event.action;
   if (action === undefined || !("workMs" in action) || !action.workMs) return null;
+  const hasEnded =
+    actionOn(past, client, past.atUs, () => true)?.event.action.kind === "stopClient";
+  if (hasEnded || report.ownerRate * action.workMs < BUSY_MS_PER_SECOND) return null;
   const rule = report.idle.length > 0 ? ", because a partition has only one reader in a group" : "";
   return shown(
     tell`${clientNoun(client)} needs ${action.workMs} ms for each record${idleText(report, ", and ")}${rule}`,
