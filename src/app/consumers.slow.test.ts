@@ -1,6 +1,8 @@
 /** The Lab's controls for consumers, from the visitor's first scenario. `situations.slow.test.ts` tests their effects. */
 import { plainText } from "@chronik/core/view/parts";
 import { beforeEach, expect, test } from "vitest";
+import { objectCommands } from "../../ui/controls/command/objectCommands.ts";
+import { applicable } from "../../ui/controls/menu/menuEntries.ts";
 import { changeAction, chosenConsumers, STATIC } from "../../ui/panels/clients/simulatedClients.ts";
 import type { ConsumerChange } from "../../ui/panels/clients/simulatedClients.ts";
 import { selectionActions } from "../../ui/screens/lab/selectionActions.ts";
@@ -51,13 +53,13 @@ test("a change of the whole group is one action, with one Undo, and survives a l
 
 test("a group's offsets can be reset once its consumers have stopped", async () => {
   const reset = "Reset orders to earliest for group readers";
-  await run(reset);
-  expect(JSON.stringify(state().toast)).toContain("only while it is empty, but it has c3");
+  const menu = applicable(objectCommands("group:readers", state())!.commands);
+  expect(menu.find(({ name }) => name === reset)?.disabledReason).toContain("Stop its consumers");
   await run("Stop all consumers of readers");
   await runFor(1);
   await run(reset);
   await runFor(1);
-  expect(plainText(world().sentence.what)).toBe(
+  expect(plainText(world().timeline!.lines[1]!.what)).toBe(
     "Group readers is reset to the earliest offsets of orders.",
   );
   expect(world().groups[0]!.offsets.map(({ committed }) => committed)).toEqual([0, 0, 0]);

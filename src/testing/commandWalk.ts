@@ -111,6 +111,7 @@ export class CommandWalk {
       world,
       playback: { mode: "live", speed: 1, endUs: world.nowUs, inPast: false, stepBy: "event" },
       branch: { name: "A", others: [], bands: [], marks: [], recordsAtUs: [] },
+      scenario: { options: this.world.options },
       followed: this.#followed,
       selection: null,
       comparison: null,

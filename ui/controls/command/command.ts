@@ -40,6 +40,8 @@ export interface Submenu {
   readonly picks: "one" | "any";
   /** Whether a long menu shows it before "More…". */
   readonly isMain?: true;
+  /** Whether its commands are steps that enable each other, so that a menu also shows the disabled ones. */
+  readonly isSequence?: true;
 }
 
 /** An intent, or a change that affects only the page layout. */

@@ -39,8 +39,17 @@ function resetCommands(group: string, { world }: PageState): readonly Command[] 
   const all = consumersOf(group, world);
   if (all.length === 0) return [];
   const running = all.filter(({ client }) => isRunning(client, world));
+  const hasMembers = world!.groups.some(
+    ({ name, members, coordinator }) =>
+      name === group && members.length > 0 && world!.nodes[coordinator]?.isPaused !== true,
+  );
   const topics = [...new Set(all.map(({ topic }) => topic))];
-  const submenu: Submenu = { name: resetMenu(group), short: "Reset offsets", picks: "any" };
+  const submenu: Submenu = {
+    name: resetMenu(group),
+    short: "Reset offsets",
+    picks: "any",
+    isSequence: true,
+  };
   const base = { section: "offsets", submenu, words: "reset offsets rewind replay skip" };
   const stop: Command = {
     ...base,
@@ -56,8 +65,10 @@ function resetCommands(group: string, { world }: PageState): readonly Command[] 
       id: `resetOffsets:${group}:${topic}:${to}`,
       name: `Reset ${topic} to ${to} for group ${group}`,
       short: `Reset ${topic} to ${to}`,
-      // A menu would hide a disabled command, whereas the action's error names the members and the fix.
-      disabledReason: null,
+      disabledReason: firstReason(
+        [hasMembers && running.length > 0, "The group has members. Stop its consumers first."],
+        [hasMembers, "A crashed or static member stays in the group until its session expires."],
+      ),
       does: acts({ kind: "resetOffsets", group, topic, to }),
     })),
   );

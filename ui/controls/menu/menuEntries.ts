@@ -70,7 +70,7 @@ function withSubmenus(commands: readonly Command[]): readonly MenuEntry[] {
 }
 
 /**
- * Hides the disabled commands, except for a selected option and those already `shown`, which may be under
+ * Hides the disabled commands, except for a selected option, the steps of a sequence, and those already `shown`, which may be under
  * the pointer or have the focus. If nothing applies, all stay to give their reasons.
  */
 export function applicable(
@@ -78,8 +78,11 @@ export function applicable(
   shown: readonly Command[] = [],
 ): readonly Command[] {
   const kept = commands.filter(
-    ({ id, disabledReason, isOn }) =>
-      disabledReason === null || isOn === true || shown.some((one) => one.id === id),
+    ({ id, disabledReason, isOn, submenu }) =>
+      disabledReason === null ||
+      isOn === true ||
+      submenu?.isSequence === true ||
+      shown.some((one) => one.id === id),
   );
   return kept.length === 0 ? commands : kept;
 }
