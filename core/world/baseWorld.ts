@@ -8,7 +8,6 @@ import type { Broker, BrokerOutput, PeerMessage } from "../broker/index.ts";
 import type { ActionWorld } from "../actions/action.ts";
 import { refusalOf, takeAction } from "../actions/actions.ts";
 import type { Action, ActionBody } from "../actions/actions.ts";
-import { perClient } from "../actions/programActions.ts";
 import { fitsBaseWorld, wantsStepChecks } from "../machines/options/checkOptions.ts";
 import { BrokerRules } from "../invariants/brokerRules.ts";
 import type { Rule, Violation, Waiver } from "../invariants/checker.ts";
@@ -17,12 +16,7 @@ import type { Loss } from "../invariants/partition/partitionHistory.ts";
 import type { Progress } from "../invariants/progress/progress.ts";
 import type { ClientProbe } from "../clients/clientProbe.ts";
 import { createClients } from "../clients/clients.ts";
-import type {
-  ClientSide,
-  ClientWorld,
-  ConsumerSettings,
-  ProducerSettings,
-} from "../clients/clientSide.ts";
+import type { ClientSide, ClientWorld } from "../clients/clientSide.ts";
 import { ExternalClients } from "../clients/externalClients.ts";
 import type { DiskWrite } from "../machines/disk/disk.ts";
 import type { DiskProbe } from "../machines/disk/diskFaults.ts";
@@ -350,7 +344,7 @@ export class BaseWorld {
   }
 
   /** The last settings of every producer and consumer, including those that have stopped. */
-  get clientSettings(): readonly (ProducerSettings | ConsumerSettings)[] {
+  get clientSettings(): ClientSide["settings"] {
     return this.#clients.settings;
   }
 
@@ -572,8 +566,7 @@ export class BaseWorld {
         this.#emit(NO_NODE, { kind: "actionRefused", action, message: refusal });
         continue;
       }
-      // The trace is the same as if each client had its own action, which is how the fixture repeats this one.
-      for (const one of perClient(action)) traceAction(one, this.#trace);
+      traceAction(action, this.#trace);
       this.#emit(NO_NODE, actionEvent(action, this.#network, this.processes));
       this.#progress?.acting(action);
       this.#network.flowingGroup = null;
@@ -667,17 +660,14 @@ export class BaseWorld {
   }
 
   #clientWorld(): ClientWorld {
-    const scheduler = this.#scheduler;
-    const network = this.#network;
-    const nodes = this.#nodes;
+    const [scheduler, network, nodes] = [this.#scheduler, this.#network, this.#nodes];
+    const isChecked = this.#hooks.checkers ?? true;
     return timed<ClientWorld>(scheduler, nodes, {
       options: this.options,
       history: this.#history,
       interceptor: this.#interceptor,
-      toBroker: (client, node, payload) => {
-        const [from, to] = [network.client(client), network.node(node)];
-        this.#sent(network.send(from, to, payload, this.nowUs));
-      },
+      toBroker: (client, node, payload) =>
+        this.#sent(network.send(network.client(client), network.node(node), payload, this.nowUs)),
       toClient: (node, client, payload) => {
         const [from, to] = [network.node(node), network.client(client)];
         const send = (): void => this.#sent(network.send(from, to, payload, this.nowUs));
@@ -687,12 +677,10 @@ export class BaseWorld {
       startTimer: (client, afterUs, wake) =>
         scheduler.schedule(scheduler.nowUs + afterUs, { kind: "clientTimer", client, wake }),
       acknowledged: (by, request, response) => {
-        if (this.#hooks.checkers ?? true)
-          this.#checkers.acknowledged(by, request, response, this.nowUs);
+        if (isChecked) this.#checkers.acknowledged(by, request, response, this.nowUs);
       },
       responded: (by, request, response) => {
-        if (this.#hooks.checkers ?? true)
-          this.#checkers.responded(by, request, response, this.nowUs);
+        if (isChecked) this.#checkers.responded(by, request, response, this.nowUs);
       },
       serving: (...args) => this.#checkers.serving(...args),
       isSilent: (node) => !nodes.processOf(node).hasPower,

@@ -1,5 +1,5 @@
 import type { FieldTable } from "../base/field.ts";
-import { fieldValue, tableOf } from "../actions/actions.ts";
+import { fieldValue, perClient, tableOf } from "../actions/actions.ts";
 import type { Action } from "../actions/actions.ts";
 import type { Trace } from "./trace.ts";
 import { formatSelector, messageField } from "../machines/network/messageSelector.ts";
@@ -10,6 +10,11 @@ const WORD_MAX = 65_535;
 
 /** Adds an action to the trace, including its fields if its table sets `isTraced`. */
 export function traceAction(action: Action, trace: Trace): void {
+  // The trace is the same as if each client had its own action, which is how the fixture repeats this one.
+  for (const one of perClient(action)) traceSingle(one, trace);
+}
+
+function traceSingle(action: Action, trace: Trace): void {
   trace.text(action.kind);
   trace.number(action.atUs);
   const { fields, isTraced = false } = tableOf(action);
