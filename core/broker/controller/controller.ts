@@ -340,7 +340,11 @@ export class Controller {
    */
   #updateBroker(nodeMetadata: NodeMetadata): void {
     const { node, brokerEpoch, incarnation, isFenced } = nodeMetadata;
-    if (nodeMetadata.state === "removed") return;
+    if (nodeMetadata.state === "removed") {
+      // A heartbeat from the removed disk must not register the node after its next admission.
+      if ((this.#sessions.get(node)?.incarnation ?? -1) > incarnation) this.#sessions.delete(node);
+      return;
+    }
     const session = this.#sessions.get(node) ?? this.#openSession(node, isFenced);
     if (!this.#updateListeners(nodeMetadata, session)) return;
     if (session.incarnation > incarnation) {

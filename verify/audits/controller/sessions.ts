@@ -84,7 +84,9 @@ export class Sessions {
     const { nodes } = broker.metadata;
     if (activeSinceUs !== null && nodes !== this.#nodes) {
       this.#nodes = nodes;
-      for (const { node, isFenced, state } of nodes.values()) {
+      for (const { node, isFenced, state, incarnation } of nodes.values()) {
+        const announced = this.#sessions.get(node)?.heartbeat?.incarnation ?? -1;
+        if (state === "removed" && announced > incarnation) this.#sessions.delete(node);
         if (state !== "removed" && !this.#sessions.has(node))
           this.#sessions.set(node, { atUs: nowUs, heartbeat: null, isClosed: isFenced });
       }
