@@ -131,7 +131,7 @@ const tuningFields: FieldsOf<ConsumerTuning> = {
 };
 
 /** The name of each setting in texts, which is Kafka's if Kafka has one. */
-export const TUNING_NAMES: Readonly<Record<keyof RestartSettings, string>> = {
+const TUNING_NAMES: Readonly<Record<keyof RestartSettings, string>> = {
   workMs: "work per record",
   maxPollRecords: "max.poll.records",
   maxPollIntervalMs: "max.poll.interval.ms",
@@ -329,7 +329,7 @@ const POISON_WORDS = {
 };
 
 /** Follows "with": "max.poll.records=10". */
-export function settingWords(...[name, value]: Change): string {
+function settingWords(...[name, value]: Change): string {
   if (name === "workMs") return `${value} ms per record`;
   if (name === "commit") return COMMIT_WORDS[value as keyof typeof COMMIT_WORDS];
   if (name === "onPoison") return POISON_WORDS[value as keyof typeof POISON_WORDS];

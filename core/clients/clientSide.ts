@@ -134,6 +134,20 @@ export type SocketAnswer =
       readonly isReported?: true;
     };
 
+/** An event that comes from a simulated client. */
+export type ClientEvent =
+  | ConsumerEvent
+  | { readonly kind: "requestSent"; readonly request: number }
+  /** The request received a response, timed out, or had its connection refused. */
+  | { readonly kind: "requestEnded"; readonly request: number }
+  /** `createdTopic` is set if the operation was a successful `createTopic`, and `produced` if a successful `produce`. */
+  | {
+      readonly kind: "operationEnded";
+      readonly operation: number;
+      readonly createdTopic?: string;
+      readonly produced?: { readonly partition: string; readonly key: string };
+    };
+
 /** The broker outputs that concern clients. */
 export type ClientOutput = Extract<BrokerOutput, { kind: "reply" | "adminReply" | "disconnect" }>;
 
@@ -165,14 +179,7 @@ export interface ClientWorld {
   readonly interceptor?: Interceptor;
   /** Whether the node is powered off, so that it cannot refuse a connection. Default false. */
   isSilent?(node: NodeId): boolean;
-  consumerReported(event: ConsumerEvent): void;
-  requestSent(request: number): void;
-  requestEnded(request: number): void;
-  operationEnded(
-    operation: number,
-    createdTopic?: string,
-    produced?: { partition: string; key: string },
-  ): void;
+  report(event: ClientEvent): void;
   /** Wipes and restarts a node that the cluster has removed. Returns false if the node is running. */
   wipeAndJoin(node: NodeId, generation: number): boolean;
 }
@@ -180,13 +187,7 @@ export interface ClientWorld {
 /** The interface through which one client accesses the world. */
 export interface ClientHost extends Pick<
   ClientWorld,
-  | "nowUs"
-  | "wallOffsetUs"
-  | "consumerReported"
-  | "requestSent"
-  | "requestEnded"
-  | "operationEnded"
-  | "wipeAndJoin"
+  "nowUs" | "wallOffsetUs" | "report" | "wipeAndJoin"
 > {
   /** Creates a connection to the node and returns its number. No traffic occurs until the first `send`. */
   connect(node: NodeId): number;

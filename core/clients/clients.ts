@@ -181,7 +181,7 @@ class Clients extends Connections implements ClientSide {
       if (!("acks" in settings)) {
         const { group, topic } = settings;
         const after = isPoisoned ? "poison" : "restart";
-        this.#world.consumerReported({ kind: "consumerRestarted", client, group, topic, after });
+        this.#world.report({ kind: "consumerRestarted", client, group, topic, after });
       }
       this.#start(settings);
       return true;

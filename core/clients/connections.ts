@@ -59,10 +59,7 @@ export class Connections {
       send: (payload) => this.send(payload),
       isSilent: (node) => world.isSilent?.(node) ?? false,
       startTimer: (afterUs, wake) => world.startTimer(client, afterUs, wake),
-      consumerReported: (event) => world.consumerReported(event),
-      requestSent: (request) => world.requestSent(request),
-      requestEnded: (request) => world.requestEnded(request),
-      operationEnded: (...args) => world.operationEnded(...args),
+      report: (event) => world.report(event),
       wipeAndJoin: (node, generation) => world.wipeAndJoin(node, generation),
     });
     const network = new NetworkClient(client, options, host, history);

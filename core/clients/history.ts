@@ -242,6 +242,8 @@ export interface AssignmentChange {
   readonly group: string;
   readonly topic: string;
   readonly partitions: readonly number[];
+  /** Set for a static member, whose member id starts with it. */
+  readonly instanceId?: string;
   /** "left": the member missed its poll deadline, although it still works on its last poll. */
   readonly cause: "started" | "rebalanced" | "left" | "stopped" | "crashed";
   readonly atUs: number;

@@ -520,7 +520,12 @@ export class InteractiveClient {
         ? { partition: `${invocation.topic}-${invocation.partition}`, key: invocation.key }
         : undefined;
     const hasCreated = invocation.kind === "createTopic" && state === "done";
-    this.#host.operationEnded(id, hasCreated ? invocation.topic : undefined, produced);
+    this.#host.report({
+      kind: "operationEnded",
+      operation: id,
+      ...(hasCreated && { createdTopic: invocation.topic }),
+      ...(produced && { produced }),
+    });
     if (invocation.kind === "admin" && state === "done") invocation.onDone?.();
   }
 }

@@ -215,13 +215,13 @@ export class NetworkClient {
   #recordSent(node: NodeId, facts: RequestFacts, { operation, attempt }: Attempt): number {
     const { nowUs } = this.#host;
     const id = this.#history.sendRequest(this.client, operation, attempt, node, facts, nowUs);
-    this.#host.requestSent(id);
+    this.#host.report({ kind: "requestSent", request: id });
     return id;
   }
 
   #recordEnded(id: number, outcome: RequestOutcome): void {
     this.#history.endRequest(id, outcome, this.#host.nowUs);
-    this.#host.requestEnded(id);
+    this.#host.report({ kind: "requestEnded", request: id });
   }
 }
 

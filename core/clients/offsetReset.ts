@@ -147,7 +147,7 @@ export class OffsetReset {
     const { group, topic } = this.#settings;
     const [, host, history, { client }] = this.#parts;
     history.endOperation(this.#operation, state, host.nowUs);
-    host.consumerReported({ ...fact, client, group, topic });
-    host.operationEnded(this.#operation);
+    host.report({ ...fact, client, group, topic });
+    host.report({ kind: "operationEnded", operation: this.#operation });
   }
 }

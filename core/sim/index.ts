@@ -119,6 +119,7 @@ export type {
   StartProducerAction,
   StopClientAction,
 } from "../actions/programActions.ts";
+export type { ClientEvent } from "../clients/clientSide.ts";
 export type { ConsumerEvent, ConsumerFact } from "../clients/consumer/consumerEvent.ts";
 export { POISON_VALUE } from "../clients/consumer/tuning.ts";
 export type { ConsumerTuning } from "../clients/consumer/tuning.ts";

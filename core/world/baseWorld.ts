@@ -684,16 +684,7 @@ export class BaseWorld {
       },
       serving: (...args) => this.#checkers.serving(...args),
       isSilent: (node) => !nodes.processOf(node).hasPower,
-      consumerReported: (event) => this.#emit(NO_NODE, event),
-      requestSent: (request) => this.#emit(NO_NODE, { kind: "requestSent", request }),
-      requestEnded: (request) => this.#emit(NO_NODE, { kind: "requestEnded", request }),
-      operationEnded: (operation, createdTopic, produced) =>
-        this.#emit(NO_NODE, {
-          kind: "operationEnded",
-          operation,
-          ...(createdTopic && { createdTopic }),
-          ...(produced && { produced }),
-        }),
+      report: (event) => this.#emit(NO_NODE, event),
       wipeAndJoin: (node, generation) => this.#nodes.wipeAndJoin(node, generation),
     });
   }

@@ -3,7 +3,7 @@ import type { NodeId } from "../base/ids.ts";
 import type { BrokerEvent } from "../broker/event.ts";
 import type { Action } from "../actions/actions.ts";
 import type { Violation } from "../invariants/checker.ts";
-import type { ConsumerEvent } from "../clients/consumer/consumerEvent.ts";
+import type { ClientEvent } from "../clients/clientSide.ts";
 import type { RequestFaultHit } from "../clients/requests/faultSpec.ts";
 import type { Flight } from "../machines/network/network.ts";
 
@@ -83,17 +83,7 @@ export type SimulationEvent =
   /** The user delivered a message that had crossed its link before the link was cut. */
   | { readonly kind: "messagePassedCut"; readonly flight: Flight }
   | RequestFaultHit
-  | ConsumerEvent
-  | { readonly kind: "requestSent"; readonly request: number }
-  /** The request received a response, timed out, or had its connection refused. */
-  | { readonly kind: "requestEnded"; readonly request: number }
-  /** `createdTopic` is set if the operation was a successful `createTopic`, and `produced` if a successful `produce`. */
-  | {
-      readonly kind: "operationEnded";
-      readonly operation: number;
-      readonly createdTopic?: string;
-      readonly produced?: { readonly partition: string; readonly key: string };
-    }
+  | ClientEvent
   | { readonly kind: "ruleBroken"; readonly violation: Violation };
 
 /** Views and explanations treat a repeated campaign as the loop in the Raft paper's figure 4: a change to the same role. */

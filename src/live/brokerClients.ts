@@ -97,10 +97,9 @@ export class BrokerClients {
       toClient: (_node, _client, payload) => this.#clients.receive(payload),
       startTimer: (_, afterUs, wake) => void setTimeout(wake, afterUs / 1_000),
       acknowledged: () => {},
-      requestSent: (request) => host.requestChanged({ kind: "requestSent", request }),
-      requestEnded: (request) => host.requestChanged({ kind: "requestEnded", request }),
-      operationEnded: () => {},
-      consumerReported: () => {},
+      report: (event) => {
+        if ("request" in event) host.requestChanged(event);
+      },
       wipeAndJoin: () => false,
     };
   }

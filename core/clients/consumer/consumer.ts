@@ -324,16 +324,17 @@ export class Consumer implements Program {
 
   #report(fact: ConsumerFact): void {
     const { client, group, topic } = this.#settings;
-    this.#host.consumerReported({ ...fact, client, group, topic });
+    this.#host.report({ ...fact, client, group, topic });
   }
 
   #recordAssignment(
     cause: AssignmentChange["cause"],
     partitions: readonly number[] = [...this.#fetcher.positions.keys()],
   ): void {
-    const { client, group, topic } = this.#settings;
+    const { client, group, topic, instanceId } = this.#settings;
     if (group === null) return;
     this.#history.assign({
+      ...(instanceId && { instanceId }),
       client,
       group,
       topic,

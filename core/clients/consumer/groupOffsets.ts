@@ -168,7 +168,7 @@ export class GroupOffsets {
       this.#failed.set(position, nextOffset);
       return { partition: position.partition, offset: nextOffset };
     });
-    this.#host.consumerReported({ kind: "commitFailed", client, group, topic, errorCode, offsets });
+    this.#host.report({ kind: "commitFailed", client, group, topic, errorCode, offsets });
   }
 
   /** The response is null if the coordinator is unknown or silent. */

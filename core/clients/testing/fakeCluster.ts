@@ -77,10 +77,7 @@ export class FakeCluster implements ClientHost {
     this.#timers.push({ atUs: this.nowUs + afterUs, wake });
   }
 
-  consumerReported(): void {}
-  requestSent(): void {}
-  requestEnded(): void {}
-  operationEnded(): void {}
+  report(): void {}
 
   wipeAndJoin(node: NodeId, generation: number): boolean {
     this.joined.push({ node, generation });

@@ -7,6 +7,7 @@ import { chooseLanes, NO_CHOICE } from "./laneChoice.ts";
 import { Line, PAIR_BYTES } from "./line.ts";
 import type { LogSummary } from "./logSummary.ts";
 import { SAMPLE_US, Trend } from "./trend.ts";
+import type { Progress } from "./trend.ts";
 
 /** The maximum number of repeats, and of skips, whose causes a group keeps. */
 const HARMS_MAX = 200;
@@ -36,6 +37,7 @@ export class GroupHistory {
   /** The latest samples at which the lag kept growing. */
   readonly #lagReports: LagReport[] = [];
   readonly #trend = new Trend();
+  readonly #firstProgress = new WeakMap<Lane, Progress>();
   readonly #harms: Record<Harm["kind"], Harm[]> = { repeat: [], skip: [] };
   /** The time at which the group first read each topic. */
   readonly #sinceUs = new Map<string, number>();
@@ -146,10 +148,13 @@ export class GroupHistory {
   sample(atUs: number): void {
     const lanes = this.current;
     const total = { written: 0, reached: 0, lag: 0 };
-    for (const { progress, trend, lag } of lanes) {
+    for (const lane of lanes) {
+      const { progress, trend, lag } = lane;
+      // The records that a partition had before it got a lane were not written in this interval.
+      const first = cached(this.#firstProgress, lane, () => progress);
       trend.add(progress, this.isWorkKnown);
-      total.written += progress.written;
-      total.reached += progress.reached;
+      total.written += progress.written - first.written;
+      total.reached += progress.reached - first.reached;
       total.lag += lag;
     }
     this.#trend.add(total, this.isWorkKnown);

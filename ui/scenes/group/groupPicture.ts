@@ -52,6 +52,7 @@ export interface Total {
 interface Change {
   readonly group: string;
   readonly member: string;
+  readonly instanceId?: string;
   readonly cause: string;
   readonly atUs: number;
   readonly topics: readonly { readonly topic: string }[];
@@ -141,7 +142,10 @@ function groupPicture(
     .map((lane) => ({ lane, nowUs, periods: world.periods?.[lane.partition] }));
   const crashedAs = (id: string, atUs: number): string | undefined =>
     changes.find(
-      (one) => one.cause === "crashed" && one.atUs <= atUs && id.startsWith(`${one.member}-`),
+      (one) =>
+        one.cause === "crashed" &&
+        one.atUs <= atUs &&
+        [one.member, one.instanceId].some((name) => name && id.startsWith(`${name}-`)),
     )?.member;
   const expiries = (world.departures ?? []).flatMap(({ group, memberId, atUs }) => {
     const member = group === name ? crashedAs(memberId, atUs) : undefined;

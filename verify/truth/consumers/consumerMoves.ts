@@ -36,8 +36,8 @@ const anyConsumer = (visitor: Visitor): number =>
 
 const anyTuning = (visitor: Visitor, client: number): ConsumerTuning => ({
   workMs: visitor.pick(WORK_MS)!,
-  maxPollRecords: visitor.pick([5, 20, 40])!,
-  maxPollIntervalMs: visitor.pick([2_000, 4_000, 6_000])!,
+  maxPollRecords: visitor.pick([5, 20, 40]),
+  maxPollIntervalMs: visitor.pick([2_000, 4_000, 6_000]),
   commit: visitor.pick(["auto", "before", "after"] as const),
   instanceId: visitor.oneIn(4) ? `i${client}` : null,
   autoOffsetReset: visitor.pick(["earliest", "earliest", "earliest", "latest", "none"] as const),
