@@ -117,7 +117,7 @@ export const OffsetLanes = memo(function OffsetLanes(props: OffsetLanesProps): R
                   <path
                     key={index}
                     className={`offsets-event ${toneClass(words.tone)}`}
-                    d={`M${xOf(atUs)} ${y}V${strip.y}`}
+                    d={`M${xOf(atUs)} ${y + TITLE_EM * em}V${strip.y}`}
                   />
                 ))}
                 {at === rows.length - 1 ? null : (

@@ -182,6 +182,7 @@ function HarmLabels(props: OffsetPlotProps): ReactNode {
           within={within}
           size={small}
           tone="bad"
+          look="backed"
         >
           {MARK_NAMES[mark.kind]}
         </Label>
@@ -193,6 +194,7 @@ function HarmLabels(props: OffsetPlotProps): ReactNode {
           within={within}
           size={small}
           tone="bad"
+          look="backed"
         >
           {jump.kind === "skip" ? "skipped" : "processed again"}
         </Label>
