@@ -217,7 +217,7 @@ export const lesson: Lesson = {
     },
   ],
   takeaway: {
-    text: "Commit before the work, and a crash skips records. Commit after it, and a crash repeats them.",
+    text: "A crash can skip records if you commit before the work, and repeat them if you commit after it.",
     note: "Automatic commits can skip records too, if the application polls again while another thread still works on the last poll.",
     source: "Kafka documentation, Message Delivery Semantics",
     href: "https://kafka.apache.org/44/design/design/#message-delivery-semantics",

@@ -10,7 +10,7 @@ const SMALLER_POLLS = "restartClient c2 maxPollRecords=5";
 export const lesson: Lesson = {
   goals: [
     "Predict the lag from the rates of writing and processing.",
-    "Tell which failure session.timeout.ms detects, and which one max.poll.interval.ms.",
+    "Distinguish the failures that session.timeout.ms and max.poll.interval.ms detect.",
     "End a loop of rebalances and failed commits.",
   ],
   discussion:
