@@ -234,6 +234,8 @@ export type BrokerEvent = RaftContext &
         readonly toOffset: Offset;
         /** The number of truncated records that had been committed, and were lost in an unclean election. */
         readonly committedCount: number;
+        /** Set if the log starts again at this offset, because the leader has deleted all that it had. Nothing is lost. */
+        readonly restartsAt?: Offset;
         /** The last few truncated batches, if they were in memory. */
         readonly batches?: readonly Uint8Array[];
       }

@@ -312,3 +312,20 @@ describe("the cause that decided", () => {
     );
   });
 });
+
+test("a follower whose records have all expired loses nothing when it starts its log again", () => {
+  const { viewAt } = consumerRun(
+    withOrders(
+      "partitionCount=3 configs=(retention.ms=1000 segment.bytes=600)",
+      "recordsPerSecond=20",
+      `run until=5s
+      kill n2
+      run until=13s
+      restart n2`,
+    ),
+  );
+  const events = [13.2e6, 13.5e6, 14e6, 15e6].flatMap((atUs) => viewAt(atUs).events);
+  const texts = events.map(({ what, why }) => `${plainText(what)} ${plainText(why)}`).join("\n");
+  expect(texts).not.toContain("outside the ISR");
+  expect(texts).toMatch(/n2 starts its log of orders-\d again, at offset \d+/);
+});

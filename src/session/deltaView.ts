@@ -17,6 +17,7 @@ export const LEFT_OUT = {
   diskBytes: {},
   writePaths: {},
   writtenSizes: {},
+  acknowledgmentTimes: {},
   inspection: null,
   lookups: [],
   runDetails: [],
@@ -26,6 +27,8 @@ export const LEFT_OUT = {
 const BASE_COST = 50;
 /** The memory cost of a new template, such as a partition in which a non-numeric field changed. */
 const TEMPLATE_COST = 3;
+/** The memory cost of the lists of corners in a lane of offsets, which are copied whenever they grow. */
+const LANE_COST = 25;
 const CHARACTERS_PER_COST = 100;
 
 /** The fields in which typically only numeric values (times, offsets and terms) change between keyframes. */
@@ -84,7 +87,8 @@ export class DeltaView {
     this.rest = { ...(kept as typeof rest), writes, pending };
     const listed = flights.length + writes.length + pending.length;
     const changed = TEMPLATE_COST * writer.newTemplates + this.changes.length / CHARACTERS_PER_COST;
-    this.cost = BASE_COST + listed + changed;
+    const laneCount = (view.consumption ?? []).flatMap(({ lanes }) => lanes).length;
+    this.cost = BASE_COST + listed + changed + LANE_COST * laneCount;
   }
 
   /** Rebuilds the view. Each call creates new objects wherever numbers changed. */

@@ -14,6 +14,7 @@ import { PARTITION_CLAIMS } from "./claims/partitions.ts";
 import { RACK_CLAIMS } from "./claims/racks.ts";
 import { WAIT_CLAIMS } from "./claims/waits.ts";
 import { RECORD_CLAIMS } from "./claims/records.ts";
+import { consumptionProblems } from "./consumers/consumptionProblems.ts";
 import { judgeWait } from "./counterfactual.ts";
 import { Ground } from "./ground.ts";
 import type { Observed } from "./ground.ts";
@@ -101,7 +102,7 @@ export class Findings {
     };
     for (const shown of texts) {
       if (hasConsumers && shown.source === "headline")
-        for (const problem of visit.consumption())
+        for (const problem of consumptionProblems(visit.view, new Ground(visit.observed)))
           flag({ ...shown, text: problem }, "a false count or line");
       const key = `${shown.time} ${shown.text}`;
       // A step is a record, so its verdict cannot change.

@@ -2,9 +2,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { beforeAll, expect, test } from "vitest";
 import { say } from "../../core/base/richText.ts";
 import { LESSON_NAMES, loadLesson } from "../../src/lessons/lessons.ts";
+import { CONSUMER_SITUATIONS } from "./consumers/consumerMoves.ts";
+import { consumptionProblems } from "./consumers/consumptionProblems.ts";
 import { judgeWait } from "./counterfactual.ts";
+import { Ground } from "./ground.ts";
 import { claimsIn, Findings } from "./oracle.ts";
 import {
+  consumerSituationVisit,
+  consumerVisit,
   lessonVisits,
   rackVisit,
   randomVisit,
@@ -19,6 +24,7 @@ const SEED_COUNT = 54;
 const OBSERVER_SEEDS = [102, 103, 104];
 const RACK_SEED_COUNT = 4;
 const WAIT_SEED_COUNT = 20;
+const CONSUMER_SEEDS = [1, 2, 1003];
 const PINNED = new URL("unchecked.txt", import.meta.url);
 
 const findings = new Findings();
@@ -34,6 +40,9 @@ beforeAll(async () => {
     findings.add(waitVisit(name, script));
   for (let seed = 1; seed <= WAIT_SEED_COUNT; seed++)
     findings.add(waitVisit(`seed ${seed}`, waitScript(seed)));
+  for (const seed of CONSUMER_SEEDS) findings.add(consumerVisit(seed));
+  for (const [name, script] of Object.entries(CONSUMER_SITUATIONS))
+    findings.add(consumerSituationVisit(name, script));
 }, 1_200_000);
 
 test("no headline, answer or step is false", () => {
@@ -125,6 +134,40 @@ test("flags false sentences about a calm cluster", () => {
     "Why is orders-0 offline? n3 is back, but may not lead.",
   ])
     expect(verdicts(lie), lie).toContain(false);
+});
+
+test("flags false sentences, counts and lines about consumers", () => {
+  const { visit, texts } = consumerSituationVisit("a crash", CONSUMER_SITUATIONS["duplicates"]!);
+  Array.from(texts);
+  const { view, observed } = visit;
+  const [group] = view.consumption!;
+  const [lane] = group!.lanes;
+  const verdicts = (text: string): boolean[] =>
+    [...claimsIn({ source: "headline", text }, observed)].map(({ isTrue }) => isTrue);
+  expect(verdicts(`Group readers processed ${group!.repeatedCount} records twice.`)).toEqual([
+    true,
+  ]);
+  for (const lie of [
+    `Group readers processed ${group!.repeatedCount + 1} records twice.`,
+    "Group readers never processed 1 record.",
+    "Group readers keeps processing the same 3 records.",
+    "Producers write about 30 records per second, and the group gets through none.",
+    "c3 missed its 6 s poll deadline.",
+  ])
+    expect(verdicts(lie), lie).toContain(false);
+  const problems = (change: object): string[] => {
+    const consumption = [{ ...group!, lanes: [{ ...lane!, ...change }] }];
+    return [...consumptionProblems({ ...view, consumption }, new Ground(observed))];
+  };
+  expect(problems({})).toEqual([]);
+  for (const lie of [
+    { lag: lane!.lag + 1 },
+    { strokes: lane!.strokes.filter(({ kind }) => kind !== "repeat") },
+    { strokes: lane!.strokes.map((one) => ({ ...one, kind: "repeat" })) },
+    { commits: lane!.commits.slice(0, -1) },
+    { owners: [{ fromUs: 8_000_000, owner: null }] },
+  ])
+    expect(problems(lie)).not.toEqual([]);
 });
 
 test("flags false sentences about racks", () => {

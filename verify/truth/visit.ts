@@ -16,12 +16,10 @@ import type { ActionRole } from "../../src/share/script.ts";
 import { everySecond, inject, SECOND_US } from "../explore/profiles/long/script.ts";
 import type { Moves } from "../explore/profiles/long/script.ts";
 import { CONSUMER_MOVES, consumerSetup } from "./consumers/consumerMoves.ts";
-import { consumptionProblems } from "./consumers/consumptionProblems.ts";
 import { checkLanes } from "./lanes.ts";
 import type { CheckedLane } from "./lanes.ts";
 import type { WaitScript } from "./waitScripts.ts";
 import { Visitor } from "./visitor.ts";
-import { Ground } from "./ground.ts";
 import type { Observed } from "./ground.ts";
 import {
   FAULT_MOVES,
@@ -190,9 +188,9 @@ class Visit {
     return checkLanes(this.#visitor.world.run, nowUs, periods);
   }
 
-  /** Checks the counts and lines of the groups that the page last showed. */
-  consumption(): Iterable<string> {
-    return consumptionProblems(this.#replay.view(), new Ground(this.observed));
+  /** The view that the page last showed. */
+  get view(): WorldView {
+    return this.#replay.view();
   }
 
   #note(one: WorldEvent): void {
@@ -321,6 +319,19 @@ export function consumerVisit(seed: number): Played {
         visit.wait(visitor.chance.below(4 * SECOND_US));
         yield* visit.page(1);
       }
+    }
+  }
+  return { visit, texts: texts(), hasConsumers: true };
+}
+
+/** Plays one of the consumers' common situations, and looks at the page every two seconds. */
+export function consumerSituationVisit(name: string, script: string): Played {
+  const { run, endsAtUs } = scriptedRun(script);
+  const visit = new Visit(name, run, null, new WeakMap());
+  function* texts(): Generator<Shown> {
+    for (let atUs = 8 * SECOND_US; atUs <= endsAtUs; atUs += 2 * SECOND_US) {
+      visit.reach(run.actions, atUs);
+      yield* visit.page(0);
     }
   }
   return { visit, texts: texts(), hasConsumers: true };

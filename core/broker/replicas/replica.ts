@@ -93,6 +93,7 @@ export function truncateReplica(
   log: ReplicaLog,
   toOffset: Offset,
   losesCommitted = false,
+  restartsAt?: Offset,
 ): void {
   const { topic, partition, logEndOffset: fromOffset, highWatermark } = log;
   assert(log.group === 0, "the log of a Raft group must not be truncated through the WAL");
@@ -102,8 +103,16 @@ export function truncateReplica(
   log.flushed.noteCut(wal.append({ kind: "truncateReplica", topic, partition, toOffset: end }));
   wal.requestSync();
   if (!out.wantsEvents) return;
-  const committedCount = Math.max(0, highWatermark - end);
-  const cut = { topic, partition, fromOffset, toOffset: end, committedCount };
+  const isObsolete = restartsAt !== undefined && fromOffset <= restartsAt;
+  const committedCount = isObsolete ? 0 : Math.max(0, highWatermark - end);
+  const cut = {
+    topic,
+    partition,
+    fromOffset,
+    toOffset: end,
+    committedCount,
+    ...(isObsolete && { restartsAt }),
+  };
   const batches = newest.flatMap(({ lastOffset, bytes }) =>
     lastOffset < end || bytes === null ? [] : [bytes],
   );
@@ -120,7 +129,7 @@ export function restartReplica(
   log: ReplicaLog,
   firstOffset: Offset,
 ): void {
-  truncateReplica(context, log, FIRST_OFFSET, true);
+  truncateReplica(context, log, FIRST_OFFSET, true, firstOffset);
   log.beginAt(firstOffset);
   if (firstOffset > 0) log.flushed.noteBegin(context.wal.lastSequence);
 }

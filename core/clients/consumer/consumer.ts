@@ -113,7 +113,7 @@ export class Consumer implements Program {
     const membership = this.#member?.state === "over" ? undefined : this.#member?.state;
     const state = this.#state === "running" ? (membership ?? "stable") : this.#state;
     const positions = this.#member?.state === "left" ? [] : [...this.#fetcher.positions.values()];
-    const work = this.#tuning.workMs > 0 ? this.#work : null;
+    const work = this.#tuning.workMs > 0 || this.#deadLetters?.isSending ? this.#work : null;
     return {
       kind: "consumer",
       client,
@@ -217,6 +217,7 @@ export class Consumer implements Program {
 
   #missDeadline(member: Member, { startedAtUs, records, doneCount }: Work): void {
     const { maxPollIntervalMs: intervalMs, workMs, instanceId } = this.#tuning;
+    const ends = new Map(records.map(({ partition, offset }) => [partition, offset + 1]));
     this.#report({
       kind: "pollDeadlineMissed",
       polledAtUs: startedAtUs,
@@ -225,6 +226,7 @@ export class Consumer implements Program {
       doneCount,
       workMs,
       isStatic: instanceId !== null,
+      ends: Array.from(ends, ([partition, offset]) => ({ partition, offset })),
     });
     this.#fetcher.isPaused = true;
     member.leaveUntilPoll();

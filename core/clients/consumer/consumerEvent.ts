@@ -22,6 +22,8 @@ export type ConsumerFact =
       readonly doneCount: number;
       readonly workMs: number;
       readonly isStatic: boolean;
+      /** For each partition of the poll, the offset after its last record. */
+      readonly ends: readonly { readonly partition: number; readonly offset: number }[];
     }
   /**
    * The group has moved on without the member, and its commit has failed for good. `errorCode` is null if the consumer

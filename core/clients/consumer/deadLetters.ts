@@ -9,6 +9,7 @@ import { deadLetterTopic } from "./tuning.ts";
 
 /** The producer with which a consumer's application puts aside the records that it cannot process. */
 export class DeadLetters {
+  isSending = false;
   readonly #topic: string;
   readonly #sender: LeaderSender;
   readonly #options: RunOptions;
@@ -32,7 +33,9 @@ export class DeadLetters {
       timestampMs: Math.floor((nowUs + wallOffsetUs) / 1_000),
     };
     const facts = { kind: "produce", ...record, recordCount: 1, partitionCount: 1 } as const;
+    this.isSending = true;
     this.#sender.toLeader(produceRequest(record, [batch], this.#options), facts, (stored) => {
+      this.isSending = false;
       if (stored === null) return then(false);
       const { client } = this.#network;
       const details = {

@@ -113,7 +113,10 @@ const ANSWERS: Answers = {
   brokerSessionEnded: explainSessionEnd,
   commandApplied: explainCommand,
   partitionLeaderChanged: explainLostOffsets,
-  replicaTruncated: explainLostOffsets,
+  replicaTruncated: (now, one, views) =>
+    one.event.restartsAt === undefined
+      ? explainLostOffsets(now, one)
+      : explainRecorded(now, one, views),
   produceDecided: explainResponse,
   produceAnswered: explainResponse,
   duplicateFound: explainResponse,

@@ -71,6 +71,7 @@ export class Consumption {
         return;
       }
       case "commitFailed":
+      case "pollDeadlineMissed":
       case "poisonRead":
       case "positionReset":
         return this.#reported(event, atUs);
@@ -118,8 +119,19 @@ export class Consumption {
     const next = Math.floor(atUs / SAMPLE_US) + 1;
     const dueCount = Math.min(SAMPLES_MAX, next - Math.floor(this.#sampleAtUs / SAMPLE_US));
     this.#sampleAtUs = next * SAMPLE_US;
-    for (const group of this.groups.values())
+    for (const group of this.groups.values()) {
+      if (group.isWorkKnown) this.#addNewPartitions(group, atUs);
       for (let count = 0; count < dueCount; count++) group.sample(atUs);
+    }
+  }
+
+  /** A partition that is added while the group has no member is its work too. */
+  #addNewPartitions(group: GroupHistory, atUs: number): void {
+    // The iteration also visits the lanes that it adds.
+    for (const { topic, partition, isDeleted } of group.lanes.keys()) {
+      const next = isDeleted ? undefined : this.#logOf({ topic, partition: partition + 1 });
+      if (next !== undefined && group.isNewer(next)) group.laneOf(next, atUs);
+    }
   }
 
   #served({ clientId, request, response, receivedAtUs }: ExternalRequest, atUs: number): void {
@@ -146,6 +158,9 @@ export class Consumption {
     if (event.kind === "commitFailed")
       for (const { partition, offset } of event.offsets)
         laneOf(partition)?.mark({ kind: "commitFailed", atUs, offset });
+    else if (event.kind === "pollDeadlineMissed")
+      for (const { partition, offset } of event.ends)
+        laneOf(partition)?.pollEnds(event.client, offset);
     else if (event.kind === "poisonRead")
       laneOf(event.partition)?.poisoned(atUs, event.offset, event.handling === "crash");
     else if (event.kind === "positionReset" && event.fromOffset >= 0)

@@ -101,12 +101,18 @@ export class GroupHistory {
     return bytes;
   }
 
+  /** Whether the partition was added after the group first read its topic. */
+  isNewer({ topic, createdAtUs }: LogSummary): boolean {
+    return createdAtUs > (this.#sinceUs.get(topic) ?? Infinity);
+  }
+
   laneOf(log: LogSummary, atUs: number): Lane {
     return cached(this.lanes, log, () => {
       const lane = new Lane(log, this);
       lane.resetAskedAtUs = this.#resetAskedAtUs.get(log.topic) ?? null;
       // With "latest", a group misses the first records of a partition that is added later.
-      if (log.createdAtUs > cached(this.#sinceUs, log.topic, () => atUs)) lane.owesAll();
+      if (!this.#sinceUs.has(log.topic)) this.#sinceUs.set(log.topic, atUs);
+      if (this.isNewer(log)) lane.owesAll();
       for (const [member, keys] of this.members)
         if (keys.has(log.key)) lane.owners.set(atUs, member);
       return lane;

@@ -62,6 +62,8 @@ interface Reader {
   /** A reset of its position, which takes effect once it has finished its poll. */
   jump: { readonly offsets: Range; readonly cause: Upset } | null;
   hasLeft: boolean;
+  /** The end of the poll in which it has left. */
+  pollEnd: number;
 }
 
 interface LaneGroup {
@@ -197,7 +199,14 @@ export class Lane {
         next: offset,
         commit: cause === "committed" ? (commit ?? this.commits.last) : undefined,
       };
-      this.#readers.set(client, { client, ...start, upset: null, jump: null, hasLeft: false });
+      this.#readers.set(client, {
+        client,
+        ...start,
+        upset: null,
+        jump: null,
+        hasLeft: false,
+        pollEnd: 0,
+      });
       if (cause !== "committed" && this.#passed !== null && offset > this.#passed)
         this.#upset = {
           kind: offset === this.log.startOffset ? "deleted" : "noOffset",
@@ -238,8 +247,18 @@ export class Lane {
     if (cause === "left") {
       reader.hasLeft = true;
       this.missedCount++;
-    } else this.#readers.delete(client);
+    } else {
+      this.#readers.delete(client);
+      const unfinished: Range = [reader.next, Math.min(reader.pollEnd, this.#passed ?? 0)];
+      if (this.#group.isWorkKnown) this.#skip(this.log.recordsIn(unfinished), atUs, upset);
+    }
     this.#settle(atUs);
+  }
+
+  /** Notes how far a member that is about to leave will still process. */
+  pollEnds(client: number, offset: number): void {
+    const reader = this.#readers.get(client);
+    if (reader !== undefined) reader.pollEnd = offset;
   }
 
   poisoned(atUs: number, offset: number, isCrash: boolean): void {
@@ -327,12 +346,16 @@ export class Lane {
   /** The records that neither a reader nor its successor will come back to are skipped. */
   #settle(atUs: number): void {
     let floor = this.#resumesAt;
-    for (const { next } of this.#readers.values()) floor = Math.min(floor, next);
+    const readers = [...this.#readers.values()];
+    for (const { next, hasLeft } of readers) if (!hasLeft) floor = Math.min(floor, next);
     const passed = this.#passed ?? floor;
     this.#passed = floor;
     if (floor > (this.poison?.offset ?? Infinity)) this.poison = null;
-    if (floor > passed && this.#group.isWorkKnown)
-      this.#skip(this.log.recordsIn([passed, floor]), atUs, this.#upset);
+    if (floor <= passed || !this.#group.isWorkKnown) return;
+    const polled = new Ranges();
+    for (const { next, pollEnd } of readers) if (next < pollEnd) polled.add([next, pollEnd]);
+    const records = polled.outside([passed, floor]).flatMap((range) => this.log.recordsIn(range));
+    this.#skip(records, atUs, this.#upset);
   }
 
   #skip(records: readonly Range[], atUs: number, cause: Upset | null): void {

@@ -51,7 +51,9 @@ export class Trend {
     const continues = this.isRising && lowOf(this.#length, 0) > lowOf(this.#length, 2);
     const isFalling = lowOf(shortest, 0) < lowOf(shortest, 2) - 1;
     const isFed = sample.written > (this.#samples[2 * shortest]?.written ?? Infinity);
-    this.isRising = (risen !== undefined || continues) && isFed && !isFalling;
     this.#length = risen ?? this.#length;
+    // A real program's rate is too uneven for this test, because only its commits reveal it.
+    const keepsUp = isWorkKnown && this.rates.reached >= this.rates.written;
+    this.isRising = (risen !== undefined || continues) && isFed && !isFalling && !keepsUp;
   }
 }

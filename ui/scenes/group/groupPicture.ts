@@ -190,7 +190,9 @@ function pausesOf(
   const share = `${count} of ${lanes.length}`;
   return count === 0 || lanes.length !== partitionCount
     ? phrase("quiet", "stable")
-    : phrase("bad", `pauses in ${share} partitions`, `pauses in ${share}`);
+    : lanes.length === 1
+      ? phrase("bad", "the partition paused", "paused")
+      : phrase("bad", `pauses in ${share} partitions`, `pauses in ${share}`);
 }
 
 function totalsOf(consumption: ConsumptionView): readonly Total[] {

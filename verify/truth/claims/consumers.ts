@@ -16,8 +16,8 @@ const SAMPLE_US = 500_000;
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 const isAbout = (us: number, shownUs: number): boolean => Math.abs(us - shownUs) <= 50_000;
 
-const groupsOf = ({ world }: Ground): readonly string[] => [
-  ...new Set(world.history.assignments!.map(({ group }) => group)),
+const groupsOf = ({ world: { history } }: Ground): readonly string[] => [
+  ...new Set([...history.assignments!, ...history.commits].map(({ group }) => group)),
 ];
 /** Every group's part in a partition, for a sentence that does not name its group. */
 const lanesIn = (g: Ground, name: string): readonly LaneGround[] =>

@@ -3,6 +3,7 @@ import type { Chance } from "../../../core/base/chance.ts";
 import { POISON_VALUE } from "../../../core/clients/consumer/tuning.ts";
 import type { ConsumerTuning } from "../../../core/clients/consumer/tuning.ts";
 import type { ActionBody } from "../../../core/sim/index.ts";
+import { SITUATIONS, withOrders } from "../../../core/view/testing/consumerRuns.contract.ts";
 import type { Moves } from "../../explore/profiles/long/script.ts";
 import type { Visitor } from "../visitor.ts";
 
@@ -147,3 +148,40 @@ export const CONSUMER_MOVES: Moves<Visitor> = [
   [transact, 1],
   [toggleNode, 1],
 ];
+
+const withReader = (settings: string, steps: string): string =>
+  withOrders(
+    "partitionCount=1",
+    "recordsPerSecond=10",
+    `startConsumer c3 orders group=readers ${settings}\n${steps.replaceAll("; ", "\n")}`,
+  );
+
+/** The common situations, and those that random runs seldom reach. */
+export const CONSUMER_SITUATIONS: Readonly<Record<string, string>> = {
+  ...SITUATIONS,
+  "a crash before the first commit": withReader(
+    "workMs=150 commit=after",
+    "run until=7s; stopClient c3 crash; restartClient c3 workMs=0; run until=16s",
+  ),
+  "a stop whose commit fails": withReader(
+    "",
+    "run until=8s; injectFault error api=OffsetCommit error=REQUEST_TIMED_OUT times=9; run until=9s; restartClient c3; run until=16s",
+  ),
+  "a member that works on after it has left": withReader(
+    "workMs=500 maxPollIntervalMs=2000 commit=after",
+    "run until=6s; startConsumer c4 orders group=readers; run until=14s",
+  ),
+  "a reset to the earliest offsets": withReader(
+    "",
+    "run until=7s; stopClient c3; run until=8s; resetOffsets readers orders earliest; run until=9s; restartClient c3; run until=14s",
+  ),
+  "a reset to the latest offsets": withReader(
+    "",
+    "run until=7s; stopClient c3; run until=9s; resetOffsets readers orders latest; run until=10s",
+  ),
+  "a consumer without an offset": withReader("autoOffsetReset=none", "run until=8s"),
+  "a poison record that is skipped": withReader(
+    "onPoison=skip",
+    "run until=7s; produce orders 0 key=p value=<poison>; run until=8s",
+  ),
+};

@@ -1,4 +1,5 @@
 /** Compares every count and line of the view's groups with the clients' own history. */
+import type { ProcessedRun } from "../../../core/clients/history.ts";
 import { cached } from "../../../core/base/maps.ts";
 import type {
   ClientView,
@@ -57,7 +58,9 @@ function* groupProblems(
   const pauseUs = Math.max(0, ...lanes.flatMap((one) => one.pausesUs));
   if (Math.abs(pauseUs - group.longestPauseUs) > PAUSE_SLACK_US)
     yield `the longest pause is ${pauseUs} µs, not ${group.longestPauseUs}`;
-  if (group.partitionCount !== lanes.length)
+  // A partition that nobody has read yet may not be counted.
+  const readCount = lanes.filter((one) => one.commits.length + one.seeks.length > 0).length;
+  if (group.partitionCount < readCount || group.partitionCount > lanes.length)
     yield `it has ${lanes.length} partitions, not ${group.partitionCount}`;
   if (group.isLagRising && group.lag === 0) yield "a lag of 0 is not rising";
 }
@@ -143,9 +146,16 @@ function* pollProblems({ id, name, poll }: ClientView, g: Ground): Generator<str
   const probe = g.world.clients.find(({ client }) => client === id);
   if (poll === undefined || probe?.kind !== "consumer" || probe.group === null) return;
   const { topic, group } = probe;
+  const isPolled = (run: ProcessedRun): boolean =>
+    probe.poll!.records.some(
+      (one) => one.partition === run.partition && one.offset === run.firstOffset,
+    );
   const own = g.world.history.processed!.filter(
     (one) =>
-      one.client === id && one.atUs >= poll.startedAtUs && one.startedAtUs >= poll.startedAtUs,
+      one.client === id &&
+      isPolled(one) &&
+      one.atUs >= poll.startedAtUs &&
+      one.startedAtUs >= poll.startedAtUs,
   );
   const doneCount = sum(own.map(({ values }) => values.length));
   if (poll.doneCount !== doneCount)

@@ -92,10 +92,14 @@ export class LaneGround {
     const marks = [...seeks, ...commits.map(([, offset]) => offset)];
     const ends = runs.map(({ firstOffset, values }) => firstOffset + values.length);
     const pending = this.#pending();
-    const wasReset = history.commits.some((one) => one.isReset && this.#isOwn(one));
+    const reset = history.commits.find((one) => one.isReset && this.#isOwn(one));
+    const wasReset = reset !== undefined;
+    // After a reset, compaction may have removed a record that the group had skipped before.
+    const firstRuns = runs.filter(({ atUs }) => atUs < (reset?.atUs ?? Infinity));
     const isGap = (offset: number): boolean =>
-      runs.some(({ fromOffset, firstOffset }) => fromOffset <= offset && offset < firstOffset) ||
-      this.#isHidden(offset);
+      firstRuns.some(
+        ({ fromOffset, firstOffset }) => fromOffset <= offset && offset < firstOffset,
+      ) || this.#isHidden(offset);
     const from = this.#isAdded ? 0 : Math.min(...marks);
     const possible = range(from, Math.max(...marks, ...ends)).filter(
       (offset) => !done.has(offset) && !isGap(offset) && (wasReset || !pending.includes(offset)),
@@ -151,7 +155,8 @@ export class LaneGround {
         .filter(isBefore)
         .map((run) => ({ ...run, offset: run.firstOffset + run.values.length })),
     ].filter((one) => one.atUs >= (reset?.atUs ?? 0));
-    return Math.max(reset?.offset ?? 0, ...offsets.map(({ offset }) => offset));
+    const first = [...seeks, ...commits].filter(this.#isOwn).sort((a, b) => a.atUs - b.atUs)[0];
+    return Math.max((reset ?? first)?.offset ?? 0, ...offsets.map(({ offset }) => offset));
   }
 
   /** The times without a reader after the first one, including one that is still open. */
@@ -219,7 +224,7 @@ const range = (from: number, to: number): number[] =>
 export const membersOf = (g: Ground, group: string): readonly ConsumerProbe[] =>
   g.world.clients.flatMap((one) => (one.kind === "consumer" && one.group === group ? one : []));
 
-/** The partitions that a group has been assigned, or has offsets for. */
+/** The partitions of the topics that a group has been assigned, and those that it has offsets for. */
 export function lanesOf(g: Ground, group: string): readonly LaneGround[] {
   const { assignments = [] } = g.world.history;
   const assigned = assignments
@@ -228,7 +233,11 @@ export function lanesOf(g: Ground, group: string): readonly LaneGround[] {
   const committed = g.anyTime
     .find(ANY_NODE, "offsetsCommitted", { groupId: group, errorCode: 0 })
     .flatMap(({ event }) => event.offsets);
-  const names = new Set([...assigned, ...committed].map(nameOf));
+  const topics = new Set(assigned.map(({ topic }) => topic));
+  const others = [...(g.metadata?.partitions.values() ?? [])].filter(({ topic }) =>
+    topics.has(topic),
+  );
+  const names = new Set([...assigned, ...committed, ...others].map(nameOf));
   return [...names].map((name) => new LaneGround(g, group, name));
 }
 

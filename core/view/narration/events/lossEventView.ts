@@ -39,7 +39,14 @@ export function replicaTruncated(
   event: Of<"replicaTruncated">,
   context: EventContext,
 ): EventDraft {
-  const { toOffset, fromOffset, committedCount } = event;
+  const { toOffset, fromOffset, committedCount, restartsAt } = event;
+  if (restartsAt !== undefined)
+    return draft(
+      2,
+      "plain",
+      say`${nodeNoun(node)} starts its log of ${partitionNoun(event)} again, at offset ${restartsAt}.`,
+      say`The partition leader has deleted the earlier records.`,
+    );
   const isLost = context.ledger?.lossIn(event) !== undefined;
   const them = fromOffset - toOffset === 1 ? "it" : "them";
   return draft(

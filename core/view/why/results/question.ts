@@ -13,6 +13,8 @@ export function questionOf({ node, event }: CausedEvent): string | null {
     case "groupAssigned":
     case "groupEpochBumped":
       return `Why did group ${event.groupId} start a rebalance?`;
+    case "replicaTruncated":
+      return `Why did ${n} start its log of ${event.topic}-${event.partition} again?`;
     case "groupEmptied":
       return `Why did group ${event.groupId} become empty?`;
     case "offsetsReset":
