@@ -82,7 +82,7 @@ export class Fetcher {
   readonly #network: NetworkClient;
   /** Replaced on every assignment, so that responses to earlier requests are ignored. */
   #positions = new Map<number, Position>();
-  /** What no poll has returned yet, in the order of its arrival. `at` is the index of the next record. */
+  /** The records that no poll has returned yet, in the order of their arrival. `at` is the index of the next record. */
   readonly #buffered = new Map<Position, { readonly all: Fetched; at: number }>();
   readonly #fetching = new Set<NodeId>();
   #isOver = false;
@@ -124,7 +124,7 @@ export class Fetcher {
     this.#seek(position, committed, "committed", askedAtUs);
   }
 
-  /** What the next poll returns. The positions move only when it is passed to `take`. */
+  /** The records of the next poll. The positions move only when they are passed to `take`. */
   peek(recordsMax: number): readonly Fetched[] {
     const poll: Fetched[] = [];
     let room = this.isPaused ? 0 : recordsMax;

@@ -12,7 +12,7 @@ import type { Commit } from "./sentOffsets.ts";
  */
 export class ProcessedOffsets {
   readonly #partitions: Partitions;
-  /** By group, the offset before which every record was processed, or passed by somebody who may. */
+  /** By group, the offset before which every record was processed, or passed by a client that may skip records. */
   readonly #doneTo = new WeakMap<PartitionHistory, Map<string, number>>();
   /** By client, the end of the log when it last asked for the latest offset. */
   readonly #resetTo = new WeakMap<PartitionHistory, Map<number, number>>();

@@ -26,7 +26,7 @@ export interface BrokerPartView {
   /** The partitions selected by `LookedAt.drawn`, keyed by name. */
   readonly partitionDetails: Readonly<Record<string, PartitionDetailView>>;
   readonly groups: readonly GroupView[];
-  /** What each group has processed and committed, sorted by name. Absent until a group reads. */
+  /** The progress of each group, sorted by name. Absent until a group reads. */
   readonly consumption?: readonly ConsumptionView[];
   /** The recent assignments of simulated group members, oldest first. */
   readonly assignments?: readonly AssignmentView[];

@@ -1,4 +1,4 @@
-/** What the application behind one consumer group has experienced since the start of the run. */
+/** The progress and the failures of one consumer group's application since the start of the run. */
 export interface ConsumptionView {
   readonly group: string;
   /** The sum over all partitions, counted from the committed offsets as `kafka-consumer-groups` counts it. */

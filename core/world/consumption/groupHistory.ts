@@ -15,7 +15,7 @@ const REPORTS_MAX = 120;
 /** The objects behind a harm or a report, as measured in V8. */
 const ITEM_BYTES = 300;
 
-/** What one group has processed and committed during the whole run. */
+/** The work and the commits of one group during the whole run. */
 export class GroupHistory {
   readonly name: string;
   /** Includes those of deleted topics, whose harm still counts. */

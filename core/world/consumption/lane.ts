@@ -75,7 +75,7 @@ const MARKS_MAX = 32;
 const TURNS_MAX = 16;
 const LANE_BYTES = 3_000;
 
-/** What one group has done with one partition. The sets hold record ids. */
+/** One group's work on one partition. The sets hold record ids. */
 export class Lane {
   readonly log: LogSummary;
   readonly processed = new Ranges();

@@ -1,6 +1,6 @@
 import type { Lane } from "./lane.ts";
 
-/** The lanes that stand for a group. */
+/** The lanes that represent a group. */
 export interface LaneChoice {
   readonly worst: readonly Lane[];
   readonly typical: Lane | null;

@@ -11,7 +11,7 @@ export interface Stroke {
   readonly fromUs: number;
   /** The member that has drawn its end. */
   client: number;
-  /** The number of strokes that this one stands for, and the time and offsets that they cover. */
+  /** The number of strokes that this one represents, and the time and offsets that they cover. */
   count: number;
   untilUs: number;
   offsets: Range;
@@ -85,7 +85,7 @@ export class Strokes {
     if (alike.length > STROKES_MAX) this.#mergeClosest(alike);
   }
 
-  /** Joining the corners of two repeats or skips would mark the records between them, so the earlier one stands for both. */
+  /** Joining the corners of two repeats or skips would mark the records between them, so the earlier one represents both. */
   #mergeClosest(alike: readonly Stroke[]): void {
     const at = leastIndex(0, alike.length - OPEN_COUNT, (at) => {
       return alike[at + 1]!.untilUs - alike[at]!.fromUs;

@@ -171,7 +171,7 @@ export const lesson: Lesson = {
             "Heartbeats are not enough. At its deadline c2 leaves the group, and only members can commit.",
         },
         {
-          text: "It repeats one poll, and then goes on.",
+          text: "It repeats one poll, and then continues.",
           claim: "group billing lag=10",
           whyNot: "The repeated poll takes 5 s again, so it misses the deadline too.",
         },

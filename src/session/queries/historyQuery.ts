@@ -9,7 +9,7 @@ interface ClientRecord {
   readonly atUs: number;
 }
 
-/** What the Playwright fixture needs from the clients' history, and no view has. */
+/** The parts of the clients' history that the Playwright fixture needs, and that no view has. */
 export type HistoryQuery =
   | { readonly kind: "records"; readonly client: number }
   | { readonly kind: "resetOffsets" | "setRetention" };

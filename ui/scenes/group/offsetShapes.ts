@@ -68,7 +68,7 @@ function splitAtRests(stroke: StrokeView, restUs: number): StrokeView[] {
   return pieces.map((points) => ({ ...stroke, points }));
 }
 
-/** Follows the newest stroke, and after its end an older one that is still going on. */
+/** Follows the newest stroke, and after its end an older one that has not ended. */
 function positionOf(strokes: readonly StrokeView[]): OffsetLine {
   let longest = strokes[0]!;
   return strokes.flatMap((stroke, at) => {

@@ -2,7 +2,7 @@ import { cached } from "../../../core/base/maps.ts";
 import type { Struct } from "../protocol/codec.ts";
 import type { Applications, Command, Fact, Observation } from "./applications.ts";
 
-/** What has happened since the last report, and the state of the group. */
+/** The events since the last report, and the state of the group. */
 interface Progress {
   readonly facts: readonly Observation[];
   /** The number of partitions that each running consumer owns. */
@@ -11,7 +11,7 @@ interface Progress {
 
 export type Condition = (progress: Progress) => boolean;
 
-/** What a report can leave out. */
+/** The optional parts of a report. */
 export type Detail = Fact["kind"] | "removed";
 
 /** A member that is removed later than this after its cause has waited for its session, which is at least 15 s. */

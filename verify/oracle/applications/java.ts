@@ -20,7 +20,7 @@ const JAVA_OPTIONS = [
   "-Dorg.slf4j.simpleLogger.logFile=System.out",
   "-Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients.consumer=warn",
 ];
-/** What the simulated consumer has built in. */
+/** The built-in behavior of the simulated consumer. */
 const CONSTANTS = {
   poison: POISON_VALUE,
   restartMs: RESTART_US / 1_000,

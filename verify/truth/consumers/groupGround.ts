@@ -1,4 +1,4 @@
-/** What a group has done, recounted record by record from the clients' own history, and never from the ledger. */
+/** A group's work, recounted record by record from the clients' own history, and never from the ledger. */
 import { groupBy } from "../../../core/base/maps.ts";
 import type { ConsumerProbe } from "../../../core/clients/clientProbe.ts";
 import type { AssignmentChange, ProcessedRun, Seek } from "../../../core/clients/history.ts";
