@@ -275,6 +275,20 @@ describe("the cause that decided", () => {
     );
   });
 
+  test("a restart in the same step as the crash is not blamed", () => {
+    const { why } = visit(
+      withOrders(
+        ...ONE,
+        `${READER} workMs=150 commit=after
+        run until=7s
+        stopClient c3 crash
+        restartClient c3
+        run until=16s`,
+      ),
+    );
+    expect(why("repeats:readers")).toMatch(/^You crashed c3 before/);
+  });
+
   test("a member that has left repeats what its successor has done", () => {
     const { why } = visit(
       withOrders(

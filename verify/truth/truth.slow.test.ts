@@ -165,7 +165,7 @@ test("flags false sentences, counts and lines about consumers", () => {
     { strokes: lane!.strokes.filter(({ kind }) => kind !== "repeat") },
     { strokes: lane!.strokes.map((one) => ({ ...one, kind: "repeat" })) },
     { commits: lane!.commits.slice(0, -1) },
-    { owners: [{ fromUs: 8_000_000, owner: null }] },
+    { owners: [{ ...lane!.owners[0], owner: null }] },
   ])
     expect(problems(lie)).not.toEqual([]);
 });

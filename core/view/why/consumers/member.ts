@@ -68,7 +68,11 @@ export function crashOf(past: Past, client: number, atUs: number): Finding {
     const about = one.event.kind === "actionTaken" ? one.event.action : one.event;
     return one.atUs === atUs && clientsOf(about).includes(client);
   };
-  const [poison, taken] = [past.last("poisonRead", isOwn), past.last("actionTaken", isOwn)];
+  const poison = past.last("poisonRead", isOwn);
+  const taken = past.last(
+    "actionTaken",
+    (one) => one.event.action.kind === "stopClient" && isOwn(one),
+  );
   if (poison !== null) return poisonCrash(poison);
   return taken === null
     ? tell`${clientNoun(client)} crashed`
