@@ -91,7 +91,7 @@ export class LaneGround {
     const done = new Set(this.processings.map(({ offset }) => offset));
     const marks = [...seeks, ...commits.map(([, offset]) => offset)];
     const ends = runs.map(({ firstOffset, values }) => firstOffset + values.length);
-    const pending = this.#pending();
+    const [polled, pending] = [this.#pending(false), this.#pending(true)];
     const reset = history.commits.find((one) => one.isReset && this.#isOwn(one));
     const wasReset = reset !== undefined;
     // After a reset, compaction may have removed a record that the group had skipped before.
@@ -102,7 +102,7 @@ export class LaneGround {
       ) || this.#isHidden(offset);
     const from = this.#isAdded ? 0 : Math.min(...marks);
     const possible = range(from, Math.max(...marks, ...ends)).filter(
-      (offset) => !done.has(offset) && !isGap(offset) && (wasReset || !pending.includes(offset)),
+      (offset) => !done.has(offset) && !isGap(offset) && (wasReset || !polled.includes(offset)),
     );
     const end = Math.min(commits.at(-1)?.[1] ?? 0, ...pending);
     const stored = history.acknowledged.filter((one) => nameOf(one) === this.name);
@@ -133,8 +133,10 @@ export class LaneGround {
         (one) => "commit" in one && one.commit === "before" && one.client === id,
       );
     // A member may crash while its commit is being replicated.
-    const ownersAround = (atUs: number): readonly string[] =>
-      [0, 200_000, 3_000_000].flatMap((earlierUs) => this.ownersAt(atUs - earlierUs));
+    const ownersAround = (atUs: number): readonly string[] => {
+      const last = this.#changes.findLast((one) => one.atUs <= atUs && this.#isIn(one));
+      return [...this.ownersAt(atUs), ...(last ? [`c${last.client}`] : [])];
+    };
     return this.commits.some(
       ([atUs, to], at) =>
         (this.commits[at - 1]?.[1] ?? this.seeks[0]!) <= offset &&
@@ -151,6 +153,7 @@ export class LaneGround {
     const reset = commits.findLast((one) => one.isReset && isBefore(one));
     const offsets = [
       ...seeks.filter(isBefore),
+      ...this.#abandonedCommits(atUs),
       ...this.runs
         .filter(isBefore)
         .map((run) => ({ ...run, offset: run.firstOffset + run.values.length })),
@@ -172,6 +175,23 @@ export class LaneGround {
     return sinceUs === null ? pausesUs : [...pausesUs, this.#g.world.nowUs - sinceUs];
   }
 
+  /** A commit before the work counts as reached once its member has crashed. */
+  #abandonedCommits(
+    untilUs: number,
+  ): readonly { readonly atUs: number; readonly offset: number }[] {
+    const isAbandoned = (sinceUs: number): boolean =>
+      this.ownersAt(sinceUs).length === 0 ||
+      this.#changes.some(
+        ({ client, cause, atUs }) =>
+          cause === "crashed" &&
+          sinceUs <= atUs &&
+          atUs <= untilUs &&
+          this.ownersAt(sinceUs).includes(`c${client}`),
+      );
+    const [atUs, offset] = this.commits.findLast((one) => one[0] <= untilUs) ?? [];
+    return atUs !== undefined && isAbandoned(atUs) ? [{ atUs, offset: offset! }] : [];
+  }
+
   get #changes(): readonly AssignmentChange[] {
     return this.#g.world.history.assignments!.filter(({ group }) => group === this.#group);
   }
@@ -187,12 +207,15 @@ export class LaneGround {
     );
   }
 
-  /** The offsets that members are working on, or will read next. */
-  #pending(): readonly number[] {
+  /** The offsets that members are working on, and with `withPositions` those that they will read next. */
+  #pending(withPositions: boolean): readonly number[] {
     return membersOf(this.#g, this.#group).flatMap(({ topic, poll, assigned }) =>
       [
         ...(poll?.records.slice(poll.doneCount) ?? []),
-        ...assigned.map(({ partition, position }) => ({ partition, offset: position })),
+        ...(withPositions ? assigned : []).map(({ partition, position }) => ({
+          partition,
+          offset: position,
+        })),
       ]
         .filter(
           ({ partition, offset }) => offset >= 0 && nameOf({ topic, partition }) === this.name,
