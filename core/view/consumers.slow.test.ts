@@ -289,6 +289,15 @@ describe("the cause that decided", () => {
     expect(why("repeats:readers")).toMatch(/^You crashed c3 before/);
   });
 
+  test("a group waits for a static member that has missed its deadline", () => {
+    const { why } = visit(
+      withOrders(...ONE, `${READER} workMs=900 maxPollIntervalMs=2000 instanceId=a\nrun until=10s`),
+    );
+    expect(why("group:readers")).toMatch(
+      /^c3 missed its poll deadline, .* A static member does not leave/,
+    );
+  });
+
   test("a member that has left repeats what its successor has done", () => {
     const { why } = visit(
       withOrders(

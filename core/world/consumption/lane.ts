@@ -130,7 +130,10 @@ export class Lane {
 
   get progress(): Progress {
     const written = this.log.highWatermark;
-    const reached = this.#passed === null ? written : Math.max(this.#furthest, this.#passed);
+    // A member that has left is still working through the records of its poll.
+    const working = [...this.#readers.values()].filter(({ next, pollEnd }) => next < pollEnd);
+    const passed = Math.min(this.#passed ?? written, ...working.map(({ next }) => next));
+    const reached = Math.max(this.#furthest, passed);
     return { written, reached: Math.min(written, reached) };
   }
 

@@ -102,7 +102,10 @@ export class LaneGround {
       ) || this.#isHidden(offset);
     const from = this.#isAdded ? 0 : Math.min(...marks);
     const possible = range(from, Math.max(...marks, ...ends)).filter(
-      (offset) => !done.has(offset) && !isGap(offset) && (wasReset || !polled.includes(offset)),
+      (offset) =>
+        !done.has(offset) &&
+        !isGap(offset) &&
+        (wasReset || offset < Math.max(...seeks) || !polled.includes(offset)),
     );
     const end = Math.min(commits.at(-1)?.[1] ?? 0, ...pending);
     const stored = history.acknowledged.filter((one) => nameOf(one) === this.name);

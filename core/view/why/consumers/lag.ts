@@ -68,8 +68,12 @@ function limitOf(past: Past, report: LagReport): Finding | null {
   const client = Number(/^c(\d+)$/.exec(report.owner ?? "")?.[1]);
   const action = actionOn(past, client, past.atUs, setsWork)?.event.action;
   if (action === undefined || !("workMs" in action) || !action.workMs) return null;
-  const hasEnded =
-    actionOn(past, client, past.atUs, () => true)?.event.action.kind === "stopClient";
+  const last = actionOn(past, client, past.atUs, () => true)!;
+  // A consumer that is being restarted finishes its poll with its old settings.
+  const isStopping = past.world.clients.some(
+    (one) => one.client === client && one.kind === "consumer" && one.state === "stopping",
+  );
+  const hasEnded = last.event.action.kind === "stopClient" || isStopping;
   if (hasEnded || report.ownerRate * action.workMs < BUSY_MS_PER_SECOND) return null;
   const rule = report.idle.length > 0 ? ", because a partition has only one reader in a group" : "";
   return shown(

@@ -5,7 +5,13 @@ import { GROUP_REASONS } from "../../narration/events/groupEventView.ts";
 import { nodeName, nodeNoun, partitionNoun, say } from "../../narration/richText.ts";
 import { deed } from "../action.ts";
 import { type Answer, answer, type Finding, opening, shown, stated, tell } from "../answer.ts";
-import { because, clientOfMember, ownDeparture, poisonCrash } from "../consumers/member.ts";
+import {
+  because,
+  clientOfMember,
+  missedDeadline,
+  ownDeparture,
+  poisonCrash,
+} from "../consumers/member.ts";
 import type { Maybe } from "../diagram.ts";
 import { type EventOf, isKind, type Past } from "../past.ts";
 
@@ -173,7 +179,8 @@ export function explainCrashedClient(past: Past, last: Trigger | Change): Answer
       one.event.group === event.groupId,
   );
   const crashed = poison?.event ?? crash?.event.action;
-  if (crashed === undefined || !("client" in crashed)) return null;
+  if (crashed === undefined || !("client" in crashed))
+    return "groupId" in event ? explainUnheardDeparture(past, event.groupId, sinceId) : null;
   const client = clientName(crashed.client);
   return answer("waiting", `Why does the coordinator wait for ${client}?`, [
     because(
@@ -181,6 +188,22 @@ export function explainCrashedClient(past: Past, last: Trigger | Change): Answer
       poison ? poisonCrash(poison) : deed(past, crash!, client),
     ),
     tell`A coordinator learns of a crash only from a timeout`,
+  ]);
+}
+
+/** A member that misses its deadline stays listed if it is static, or if its request to leave is lost. */
+function explainUnheardDeparture(past: Past, groupId: string, sinceId: number): Answer | null {
+  const missed = past.last(
+    "pollDeadlineMissed",
+    (one) => one.id > sinceId && one.event.group === groupId,
+  );
+  if (missed === null) return null;
+  const { client, isStatic } = missed.event;
+  return answer("waiting", `Why does the coordinator wait for ${clientName(client)}?`, [
+    missedDeadline(past, client, missed.atUs),
+    isStatic
+      ? tell`A static member does not leave its group, and keeps its partitions until its session expires`
+      : tell`The coordinator has not removed it, and a member keeps its partitions until then`,
   ]);
 }
 
