@@ -176,6 +176,7 @@ export const poisonCommand = (topic: string): Command => ({
   id: `poison:${topic}`,
   name: `Send a poison record to ${topic}`,
   short: "Send a poison record",
+  plainName: null,
   words: "pill bad corrupt consumer crash dead letter",
   section: "programs",
   disabledReason: null,
