@@ -21,7 +21,7 @@ const LANE: OffsetLaneView = {
   owners: [{ fromUs: 0, owner: "c3" }],
 };
 
-test("a line that continues after a repeat steps back with it, and then goes on", () => {
+test("a line that continues after a repeat steps back with it, and then rises", () => {
   const strokes = [
     stroke("first", "0:0 40:40 70:40 100:100"),
     stroke("rewind", "60:40 60:20"),
@@ -42,7 +42,7 @@ test("the position follows the new owner while a member that has left still work
   );
 });
 
-test("the commits stand in for the work of a real client", () => {
+test("the commits represent the work of a real client", () => {
   const commits = line("0:0 50:30");
   expect(offsetShapes({ ...LANE, commits }, [0, 100]).position).toEqual(line("0:0 50:30 100:30"));
 });
